@@ -73,6 +73,19 @@ def test_ranges(node, rest):
     rest("GET shops", range="3-1").expect(416, "PGRST103")
 
 
+def test_geojson(node, rest):
+    node.sql("CREATE EXTENSION postgis", "CREATE TABLE stops (id int PRIMARY KEY, place geography, area geometry)",
+             "GRANT ALL ON stops TO PUBLIC")
+    point = {"type": "Point", "coordinates": [7, 46]}
+    rest("POST stops", {"id": 1, "place": "POINT(7 46)", "area": point}).expect(201)
+    equal(rest("GET stops?select=area").json[0]["area"]["coordinates"], [7, 46])
+    equal(rest("GET stops?select=id,place", accept="application/geo+json").json,
+          {"type": "FeatureCollection", "features": [{"type": "Feature", "geometry": point, "properties": {"id": 1}}]})
+    equal(rest("GET stops?id=eq.2", accept="application/geo+json").json["features"], [])
+    rest("GET stops?select=id", accept="application/geo+json").expect(400, "22023")
+    node.sql("DROP EXTENSION postgis CASCADE", "DROP TABLE stops")
+
+
 def test_representations(node, rest):
     equal(rest("GET authors?select=id,mentor&id=eq.1", accept=OBJECT + ";nulls=stripped").json, {"id": 1})
     equal(rest("GET shops", accept=OBJECT).expect(406, "PGRST116").json["details"], "The result contains 6 rows")

@@ -84,6 +84,8 @@ std::optional<Representation> data_representation(MediaRange range,
         return Representation{Format::kJson, false, "application/json; charset=utf-8"};
     if (range.covers("text/csv"))
         return Representation{Format::kCsv, false, "text/csv; charset=utf-8"};
+    if (range.covers("application/geo+json"))
+        return Representation{Format::kGeoJson, false, "application/geo+json; charset=utf-8"};
     return std::nullopt;
 }
 

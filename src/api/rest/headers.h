@@ -24,7 +24,7 @@ Error invalid_preferences(std::string_view list);
 
 /// The format of a response.
 struct Representation {
-    enum class Format : std::uint8_t { kJson, kObject, kCsv, kRaw };
+    enum class Format : std::uint8_t { kJson, kObject, kCsv, kGeoJson, kRaw };
     Format format = Format::kJson;
     bool strips_nulls = false;
     std::string content_type;

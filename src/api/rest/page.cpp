@@ -77,6 +77,7 @@ Result<Page> fetch_page(SqlSession& session, const Operation& operation,
         format = Format::kObject;
     Page page;
     if (format == Format::kJson) page.body = "[";
+    if (format == Format::kGeoJson) page.body = R"({"type": "FeatureCollection", "features": [)";
     if (format == Format::kCsv) page.body = csv_header(statement.column_names) + '\n';
     TRY(read_rows(session, statement,
                   format == Format::kCsv   ? "\n"
@@ -84,6 +85,7 @@ Result<Page> fetch_page(SqlSession& session, const Operation& operation,
                                            : ",",
                   page));
     if (format == Format::kJson) page.body += ']';
+    if (format == Format::kGeoJson) page.body += "]}";
     if (format == Format::kObject && page.rows == 0) page.body = "null";
     if (format == Format::kRaw && operation.representation.handler.result->base == type_oid::kBytea)
         decode_hex(page.body);

@@ -32,6 +32,8 @@ Sql formatted_row(const Operation& operation, std::string_view scalar) {
     if (format == Format::kCsv)
         return Sql(
             R"(pg_catalog.replace(pg_catalog.substr(pg_catalog.left(ROW(r.*)::text, -1), 2), E'\\\\', E'\\'))");
+    // As in PostgREST, the search path must lead to the extension postgis.
+    if (format == Format::kGeoJson) return Sql("st_asgeojson(r.*)");
     Sql value = scalar.empty() ? Sql("r.*") : Sql().name("r", scalar);
     if (format == Format::kRaw) return raw_text(value, operation.representation.handler);
     value = Sql("pg_catalog.to_json(").add(value).add(")");
