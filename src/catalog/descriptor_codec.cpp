@@ -238,7 +238,15 @@ class DescriptorMapper {
         VALUE(connection_limit), OPTIONAL_MESSAGE(acl), VALUE(comment), LIST(settings);
         VALUE(tablespace);
         OPTIONAL_VALUE(plpgsql), LIST(default_acls), LIST(extensions);
-        OPTIONAL_MESSAGE(locale);
+        OPTIONAL_MESSAGE(locale), LIST(pinned_plans), LIST(index_trials);
+    }
+
+    void map(PinnedPlan& d, catalog_proto::PinnedPlan& m) {
+        VALUE(fingerprint), VALUE(hints), VALUE(pinned_at), VALUE(is_automatic);
+    }
+
+    void map(IndexTrial& d, catalog_proto::IndexTrial& m) {
+        VALUE(table), VALUE(name), VALUE(command), VALUE(state), VALUE(changed_at);
     }
 
     void map(DatabaseLocale& d, catalog_proto::DatabaseLocale& m) {

@@ -41,9 +41,11 @@ MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.memb
         d.relocatable, d.required, d.configuration, d.dependents)
 MEMBERS(DatabaseLocale, d.provider, d.lc_collate, d.lc_ctype, d.locale, d.version, d.collation,
         d.encoding)
+MEMBERS(PinnedPlan, d.fingerprint, d.hints, d.pinned_at, d.is_automatic)
+MEMBERS(IndexTrial, d.table, d.name, d.command, d.state, d.changed_at)
 MEMBERS(DatabaseDescriptor, d.oid, d.name, d.owner, d.allow_connections, d.is_template,
         d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.tablespace, d.default_acls,
-        d.extensions, d.locale)
+        d.extensions, d.locale, d.pinned_plans, d.index_trials)
 MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment, d.built_in_acls)
 MEMBERS(Membership, d.role, d.grantor, d.admin, d.inherit, d.no_set)
 MEMBERS(RoleSettings, d.database, d.settings)

@@ -52,6 +52,22 @@ struct DatabaseLocale {
     std::string encoding = "UTF8";  // the name of pg_database.encoding
 };
 
+/// The hints that replace those of all statements with one fingerprint; see docs/guides/plan-stability.md.
+struct PinnedPlan {
+    std::uint64_t fingerprint = 0;
+    std::string hints;
+    std::int64_t pinned_at = 0;  // microseconds since 1970
+    bool is_automatic = false;   // reverts a regression
+};
+
+/// An index that the server has built on the advice of aerolith.index_advice.
+struct IndexTrial {
+    Oid table = kInvalidOid;
+    std::string name, command;
+    std::string state;            // building, testing, kept, dropped or failed
+    std::int64_t changed_at = 0;  // when the state began, in microseconds since 1970
+};
+
 /// The definition of a database. Like all descriptors, it is immutable once published and is shared by pointer.
 struct DatabaseDescriptor {
     Oid oid = kInvalidOid;
@@ -69,6 +85,8 @@ struct DatabaseDescriptor {
     std::vector<DefaultAcl> default_acls;
     std::vector<ExtensionDescriptor> extensions;
     std::optional<DatabaseLocale> locale;  // nullopt: the defaults of DatabaseLocale
+    std::vector<PinnedPlan> pinned_plans;  // sorted by fingerprint
+    std::vector<IndexTrial> index_trials;
 };
 
 /// The fields common to all objects in a schema.

@@ -20,6 +20,8 @@ struct CommonTerms {
     float other_term_frequency = 0;
 };
 
+struct PathStatistics;
+
 /// The statistics that ANALYZE collects for a column (PostgreSQL's pg_stats).
 struct ColumnStatistics {
     double null_fraction = 0;
@@ -36,6 +38,20 @@ struct ColumnStatistics {
     /// between columns. Each entry is a code: 0 is NULL, followed by the common values and then the histogram buckets
     /// (at least one).
     std::vector<std::uint16_t> sample;
+    std::vector<PathStatistics>
+        paths;  ///< of a jsonb column: the most common, at most PathStatistics::kMaxPaths
+};
+
+/// The values that the documents of a jsonb column have under a sequence of keys, with any arrays in between.
+struct PathStatistics {
+    static constexpr std::size_t kMaxPaths = 64;
+
+    std::vector<std::string> keys;
+    double row_fraction = 0;    ///< the fraction of the rows that have a value
+    double values_per_row = 1;  ///< among those rows
+    /// Its fractions are relative to all values of the path. Each value is a document that has only this one path, such as
+    /// {"items": [{"sku": 7}]}, so that a condition on the column can be evaluated for it.
+    ColumnStatistics values;
 };
 
 /// The statistics of expressions, by the OID of an index or statistics object and the zero-based position in it.

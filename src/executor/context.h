@@ -206,6 +206,7 @@ struct WorkerState {
     bool needs_slices = false;
     /// Set by EXPLAIN ANALYZE, so that operators count rows and time. Null otherwise.
     std::map<const PhysicalNode*, PlanNodeStatistics>* statistics = nullptr;
+    bool only_counts_rows = false;  ///< `statistics` needs no times
 };
 
 /// Everything a running statement needs besides its plan. Owned by the statement and used by one fiber at a time.

@@ -3,7 +3,7 @@ set(cold "")
 foreach(prefix api_tokens/ backups/ catalog_functions/address_names catalog_functions/built_in_ catalog_functions/catalog_updates
     catalog_functions/index_properties changefeeds/create_changefeed changefeeds/define_feed cluster_admin/ cron/
     cluster_configuration/
-    database_copy/ endorsement/definitions event_triggers/event_rows server_files/ statistics/restored_statistics
+    database_copy/ endorsement/definitions event_triggers/event_rows hypothetical_indexes/ monitoring_history/index_advice plan_tuning/ server_files/ statistics/restored_statistics
     subscriptions/publisher subscriptions/sequence_copy subscriptions/subscription_ support/databases/ support/past_tables/ undrop/ xml_mapping/xml_schema)
   file(GLOB found ${prefix}*)
   if(found)

@@ -3,6 +3,7 @@
 #include "SqlLexer.h"
 #include "SqlParser.h"
 #include "parser/antlr/bare_labels.h"
+#include "parser/antlr/hint_comment.h"
 #include "parser/antlr/lexer_tables.h"
 #include "parser/antlr/pattern_scan.h"
 #include "parser/antlr/prediction_tables.h"
@@ -122,11 +123,14 @@ class Parser::Impl {
             std::uint32_t next = nodes[node].end;
             const SqlToken& first = stream_.tokens[nodes[node].token];
             const SqlToken& last = stream_.tokens[nodes[next].token - 1];
-            const StatementShape shape = shapes_.find(sql, node, *arena);
+            StatementShape shape = shapes_.find(sql, node, *arena);
+            shape.hints =
+                antlr_glue::hint_comment(sql, stream_.tokens, nodes[node].token, nodes[next].token);
             const std::span<const ParsedLiteral> literals = context.literals();
             result.push_back({std::shared_ptr<const ast::Statement>(std::move(arena), statement),
                               statement->kind, static_cast<int>(first.begin),
-                              static_cast<int>(last.end() - first.begin), shape, literals});
+                              static_cast<int>(last.end() - first.begin), std::move(shape),
+                              literals});
         }
         return result;
     }

@@ -91,11 +91,11 @@ bool CustomPlans::wants_custom_plan(const PhysicalPlan& generic, EvalContext& ev
 }
 
 PhysicalPlanPtr CustomPlans::choose(const PhysicalPlanPtr& generic, std::span<const Value> values,
-                                    EvalContext& eval) {
+                                    EvalContext& eval, const PlanHints* hints) {
     if (values.empty() || !wants_custom_plan(*generic, eval)) return generic;
     LogicalPtr plan = plan_->clone();
     substitute_parameters(*plan, values);
-    PhysicalPlanPtr custom = plan_query(std::move(plan), tables_, eval, is_for_cursor_);
+    PhysicalPlanPtr custom = plan_query(std::move(plan), tables_, eval, is_for_cursor_, hints);
     ++custom_count_;
     // The generic plan raises a constant expression's error only if a row reaches that expression.
     if (custom->constant_error && origin_ != ParameterOrigin::kLiterals) custom = generic;

@@ -8,11 +8,12 @@
 namespace aerolith {
 
 class EvalContext;
+struct PlanHints;
 
 /// Where a statement's parameters come from. CustomPlans uses this to decide when to plan again for specific values.
 enum class ParameterOrigin : std::uint8_t {
     kPrepared,  ///< a named prepared statement, or a statement in a function
-    kUnnamed,  ///< the unnamed statement of the extended query protocol
+    kUnnamed,   ///< the unnamed statement of the extended query protocol
     kLiterals,  ///< the server replaced literals by parameters
 };
 
@@ -36,7 +37,7 @@ class CustomPlans {
     /// raises an error, returns `generic`, except that for kLiterals it returns the custom plan with its constant_error
     /// set.
     PhysicalPlanPtr choose(const PhysicalPlanPtr& generic, std::span<const Value> values,
-                           EvalContext& eval);
+                           EvalContext& eval, const PlanHints* hints);
 
   private:
     bool wants_custom_plan(const PhysicalPlan& generic, EvalContext& eval) const;

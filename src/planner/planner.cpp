@@ -4,6 +4,7 @@
 #include "common/stack_depth.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/cost/estimate.h"
+#include "planner/hints/plan_outline.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/cursor_rewind.h"
 #include "planner/physical/parallel.h"
@@ -54,12 +55,13 @@ void note_changed_tables(std::span<const TableUse> tables, PhysicalPlan& plan) {
     }
 }
 
-}  // namespace
-
-PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval,
-                           bool is_for_cursor) {
-    RuleContext context{eval, disabled_rules(eval)};
+PhysicalPlanPtr make_plan(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval,
+                          bool is_for_cursor, const PlanHints* hints) {
+    RuleContext context{
+        .eval = eval, .disabled = disabled_rules(eval), .outer = Estimator(eval, hints)};
+    PlanMethods methods = plan_methods(eval);
     for (const TableUse& use : tables) {
+        if (use.table->partition_key) methods.partitioned_tables.push_back(use.table);
         context.has_barrier_view |= !use.table->option("security_barrier").empty();
         context.hides_rows |= context.has_barrier_view || use.table->row_security;
         context.has_cold_tables |= is_cold(*use.table);
@@ -74,9 +76,8 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     const SnapshotUse snapshot_use = find_snapshot_use(*plan);
     const bool has_repeatable_joins = !has_effects_below_join(*plan);
     const bool can_rerun = is_for_cursor && is_repeatable(*plan);
-    Estimator estimator(eval);
+    Estimator estimator(eval, hints);
     estimator.learn(*plan);
-    PlanMethods methods = plan_methods(eval);
     methods.hides_rows = context.hides_rows;
     PhysicalPlan built = PhysicalBuilder(estimator, methods)
                              .build_plan(*plan, is_for_cursor ? cursor_fraction(eval) : 1);
@@ -84,12 +85,15 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     if (!wanted.empty()) built.root = project_columns(std::move(built.root), wanted);
     if (is_for_cursor && built.read_only) built.rewind = cursor_rewind(*built.root, can_rerun);
     if (built.read_only || (eval.other_nodes() > 0 && !in_turn)) {
-        ParallelSettings settings = parallel_settings(eval);
+        ParallelSettings settings = parallel_settings(eval, hints);
         settings.may_run_ahead = built.read_only;
         settings.may_repeat_builds = has_repeatable_joins;
         settings.may_push_down = !is_for_cursor;
         add_parallelism(built.root, settings);
     }
+    built.partitioned_tables = std::move(methods.partitioned_tables);
+    built.id = plan_id(built);
+    built.hides_rows = context.hides_rows;
     built.snapshot_use = snapshot_use;
     for (const auto& [table, probe] : context.cold_writes) {
         built.cold_writes.push_back(
@@ -107,8 +111,40 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     return std::make_shared<const PhysicalPlan>(std::move(built));
 }
 
-PhysicalPlanPtr plan_statement(BoundStatement& bound, EvalContext& eval) {
-    return plan_query(std::move(bound.plan), bound.tables, eval, bound.is_for_cursor);
+}  // namespace
+
+PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval,
+                           bool is_for_cursor, const PlanHints* hints) {
+    if (!hints || deeper_than(*plan, kMaxPlanDepth))
+        return make_plan(std::move(plan), tables, eval, is_for_cursor, nullptr);
+    // A hint that cannot be followed has distorted the costs, so each round plans without such hints. The last has none.
+    constexpr int kMaxRounds = 3;
+    PlanHints usable = *hints;
+    for (int round = 1;; ++round) {
+        PhysicalPlanPtr made = make_plan(plan->clone(), tables, eval, is_for_cursor, &usable);
+        const std::vector<UnusedHint> unused =
+            made->constant_error ? std::vector<UnusedHint>() : unused_hints(usable, *made);
+        if (unused.empty()) return made;
+        const bool drops_all = usable.is_pinned || round == kMaxRounds;
+        for (const auto& [position, reason] : unused)
+            if (usable.reports_unusable)
+                eval.notice({.severity = Severity::kWarning,
+                             .state = SqlState::kWarning,
+                             .message = fmt::format("hint {} cannot be used: {}",
+                                                    usable.all[position].text, reason),
+                             .detail = drops_all
+                                           ? fmt::format("The {} ignored.",
+                                                         usable.is_pinned ? "pinned plan is"
+                                                                          : "other hints are also")
+                                           : ""});
+        for (auto each = unused.rbegin(); each != unused.rend(); ++each)
+            usable.all.erase(usable.all.begin() + static_cast<std::ptrdiff_t>(each->position));
+        if (drops_all) usable.all.clear();
+    }
+}
+
+PhysicalPlanPtr plan_statement(BoundStatement& bound, EvalContext& eval, const PlanHints* hints) {
+    return plan_query(std::move(bound.plan), bound.tables, eval, bound.is_for_cursor, hints);
 }
 
 }  // namespace aerolith

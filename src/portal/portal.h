@@ -24,6 +24,7 @@ struct GeneratedFor {
     EmbeddedExpressions embedded = {};
 };
 
+struct PlanHints;
 struct ViewPlan;  // session/run/view_plan.h
 
 /// A parsed statement. For a query it also holds the result columns, the cached plan, and the catalog version and
@@ -64,6 +65,10 @@ struct Prepared {
     bool prunes_by_values = false, has_pruned_by_values = false;
     std::vector<Value> known_values;  ///< if not empty, the plan is valid only for these parameters
     std::int64_t generic_runs = 0, custom_runs = 0;
+    std::uint64_t runs_since_planning = 0;
+    std::shared_ptr<const PlanHints>
+        hints;                       // of its comment, a pinned plan or earlier runs; may be null
+    bool is_only_explained = false;  // the plan never runs, so it may use hypothetical indexes
     RestartBackoff restarts;
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;

@@ -13,7 +13,9 @@
 #include "executor/vectors/vector_cache.h"
 #include "monitoring/low_disk_space_monitor.h"
 #include "monitoring/node_counters.h"
+#include "monitoring/plan_table.h"
 #include "monitoring/trace_exporter.h"
+#include "planner/hints/row_feedback.h"
 #include "runtime/wait.h"
 #include "runtime/worker_pool.h"
 #include "session/catalog_cache.h"
@@ -78,6 +80,8 @@ struct Instance::Parts {
     CountTable counts;
     PreparedCounts prepared_counts;
     StatementTable statements;
+    PlanTable plans;
+    RowFeedback row_feedback;
     SessionHistory history;
     /// Requests from other nodes also arrive during startup and shutdown. Their handlers may access the members below
     /// only while holding this mutex, and only if `is_open` is true.

@@ -15,6 +15,7 @@
 #include "ddl/names.h"
 #include "executor/rows/table_format.h"
 #include "executor/triggers/trigger_batch.h"
+#include "planner/hints/plan_hints.h"
 #include "runtime/fiber.h"
 #include "runtime/pacing.h"
 #include "session/backend/backend.h"
@@ -360,6 +361,9 @@ bool SessionEval::may_show(Oid relation, std::span<const std::int16_t> columns) 
 }
 
 Result<std::string> SessionEval::setting(std::string_view name, bool missing_ok) {
+    if (planning_hints)
+        for (const Hint& hint : planning_hints->all)
+            if (hint.kind == Hint::Kind::kSet && hint.names[0] == name) return hint.names[1];
     const SettingSpec* spec = session_.settings().find(name);
     if (spec) return session_.roles().shown_setting(*spec);
     if (missing_ok) return std::string();

@@ -12,6 +12,7 @@
 namespace aerolith {
 
 class Backend;
+struct PlanHints;
 
 /// The EvalContext through which SQL functions access their session.
 class SessionEval final : public EvalContext {
@@ -20,6 +21,9 @@ class SessionEval final : public EvalContext {
     ~SessionEval() override;
     void set_format(const FormatSettings* format);
     void set_statement_time(std::int64_t time) { statement_time_ = time; }
+
+    /// The hints of the statement that is being planned, or null. Their Set hints change the results of setting().
+    const PlanHints* planning_hints = nullptr;
 
     /// A scope in which the statement's fiber may move from its I/O thread to a thread of `pool` after using up its
     /// time slice. Code that talks to the client must call return_home() first. The outermost scope moves the fiber

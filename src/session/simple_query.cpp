@@ -24,7 +24,9 @@ Status SessionImpl::simple_query(std::string_view sql, Client& client) {
 
 SessionImpl::QueryStringStatement SessionImpl::part_of(const RawStatement& raw,
                                                        std::string_view sql) {
-    if (!is_query_kind(raw.kind) || sql.size() > QueryCache::kMaxTextBytes) return {raw, sql, sql};
+    if (!is_query_kind(raw.kind) || sql.size() > QueryCache::kMaxTextBytes ||
+        !raw.shape.hints.empty())
+        return {raw, sql, sql};
     const std::string_view text =
         sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length));
     return {raw, sql, sql, backend_.query_cache().look_up(text, parser_)};

@@ -25,6 +25,9 @@ std::int64_t statistics_bytes(const ColumnStatistics& column) {
                 bytes += value.as<std::string_view>().size();
     }
     for (const auto& term : column.terms.shares) bytes += sizeof term + term.first.size();
+    for (const PathStatistics& path : column.paths)
+        bytes += static_cast<std::size_t>(statistics_bytes(path.values)) +
+                 path.keys.size() * sizeof(std::string);
     return static_cast<std::int64_t>(bytes);
 }
 

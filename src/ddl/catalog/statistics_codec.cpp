@@ -33,6 +33,10 @@ void serialize_column_statistics(Archive& archive, auto& column) {
             column.sample);
 }
 
+void serialize_path_statistics(auto& archive, auto& path) {
+    archive(path.keys, path.row_fraction, path.values_per_row, path.values);
+}
+
 template <class Archive>
 void serialize_group_statistics(Archive& archive, auto& group) {
     archive(group.columns, group.expression_numbers, group.distinct, group.dependencies,
@@ -47,6 +51,7 @@ class StatisticsWriter : public BasicFieldWriter<StatisticsWriter> {
     using BasicFieldWriter::write;
 
     void write(const ColumnStatistics& column) { serialize_column_statistics(*this, column); }
+    void write(const PathStatistics& path) { serialize_path_statistics(*this, path); }
     void write(const ColumnGroupStatistics& group) { serialize_group_statistics(*this, group); }
     template <class First, class Second>
     void write(const std::pair<First, Second>& pair) {
@@ -97,6 +102,7 @@ class StatisticsReader : public BasicFieldReader<StatisticsReader> {
             column.sample.clear();
         }
     }
+    void read(PathStatistics& path) { serialize_path_statistics(*this, path); }
     void read(ColumnGroupStatistics& group) { serialize_group_statistics(*this, group); }
     template <class First, class Second>
     void read(std::pair<First, Second>& pair) {
@@ -122,6 +128,8 @@ std::string encode_statistics(const TableStatistics& statistics) {
     StatisticsWriter writer;
     writer(kStatisticsFormat, statistics.rows, statistics.bytes, statistics.columns,
            statistics.expressions, statistics.groups);
+    for (const auto& [number, column] : statistics.columns)
+        if (!column.paths.empty()) writer(number, column.paths);
     return writer.take();
 }
 
@@ -148,8 +156,12 @@ Result<TableStatistics> decode_statistics(std::string_view bytes,
     std::vector<std::pair<ExpressionStatistics::key_type, ColumnStatistics>> expressions;
     std::vector<std::pair<Oid, ColumnGroupStatistics>> groups;
     reader(statistics.rows, statistics.bytes, columns, expressions, groups);
-    if (reader.failed()) return Error(SqlState::kDataCorrupted, "stored record is truncated");
     for (auto& [number, column] : columns) statistics.columns[number] = std::move(column);
+    for (std::int16_t number = 0; !reader.failed() && !reader.is_complete();) {
+        reader(number);
+        reader(statistics.columns[number].paths);
+    }
+    if (reader.failed()) return Error(SqlState::kDataCorrupted, "stored record is truncated");
     for (auto& [key, column] : expressions)
         statistics.expressions[{reader.mapped(key.first), key.second}] = std::move(column);
     for (auto& [object, group] : groups)

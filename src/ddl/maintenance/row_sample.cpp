@@ -9,6 +9,7 @@
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/maintenance/group_sample.h"
 #include "ddl/maintenance/index_sample.h"
+#include "ddl/maintenance/path_sample.h"
 #include "ddl/maintenance/sampled_expressions.h"
 #include "ddl/objects/statistics_object.h"
 #include "executor/operators/segment_scan.h"
@@ -76,13 +77,18 @@ const OperatorClass* default_class_of(const ColumnDescriptor& column) {
     return found.ok() && (*found)->extension.empty() ? *found : nullptr;
 }
 
-CommonTerms common_terms(const std::vector<std::vector<SampledValue>>& sample, std::size_t column,
-                         const OperatorClass& operator_class, std::size_t target) {
-    constexpr std::size_t kTermsPerTarget = 20;
+std::vector<const Value*> values_with_terms(const std::vector<std::vector<SampledValue>>& sample,
+                                            std::size_t column) {
     std::vector<const Value*> values;
     for (std::size_t place = 0; place < sample.size(); ++place)
         if (has_terms_counted(place) && sample[place][column].width <= kWidestWithTerms)
             values.push_back(&sample[place][column].value);
+    return values;
+}
+
+CommonTerms common_terms(const std::vector<const Value*>& values,
+                         const OperatorClass& operator_class, std::size_t target) {
+    constexpr std::size_t kTermsPerTarget = 20;
     TermCounter counter(operator_class);
     for (const Value* value : values)
         if (!value->is_null())
@@ -304,8 +310,13 @@ ColumnStatistics RowSample::summarise_column(std::size_t position, std::size_t t
                                              std::span<const std::size_t> joint_places) {
     const TypeInfo& info = type_info(columns_[position].type.oid);
     CommonTerms terms;
-    if (classes_[position] && job_)
-        terms = common_terms(rows_, position, *classes_[position], target);
+    std::vector<PathStatistics> paths;
+    if (classes_[position] && job_) {
+        const std::vector<const Value*> values = values_with_terms(rows_, position);
+        terms = common_terms(values, *classes_[position], target);
+        if (info.oid == type_oid::kJsonb)
+            paths = summarise_paths(values, static_cast<double>(seen_), target);
+    }
     std::vector<SampledValue> joint;
     joint.reserve(joint_places.size());
     for (const std::size_t place : joint_places) joint.push_back(rows_[place][position]);
@@ -314,6 +325,7 @@ ColumnStatistics RowSample::summarise_column(std::size_t position, std::size_t t
     ColumnStatistics summary =
         summarise(std::move(column), rows_.size(), static_cast<double>(seen_), target, info);
     summary.terms = std::move(terms);
+    summary.paths = std::move(paths);
     if (info.compare && !contains_user_order(info.oid))
         summary.sample = sample_codes(summary, joint, info);
     return summary;

@@ -120,7 +120,7 @@ bool can_dry_run(const PhysicalNode& node) {
         return !as<PhysicalValues>(node).past && !as<PhysicalValues>(node).from_copy;
     if (node.kind != kScan) return std::ranges::count(kOperators, node.kind) > 0;
     const auto& scan = as<PhysicalScan>(node);
-    return !(scan.search && scan.search->ranked) && !scan.distance && !scan.nearest_index;
+    return !(scan.search && scan.search->ranked) && !scan.nearest_index;
 }
 
 class DryRunEnd final : public Operator {
@@ -162,6 +162,25 @@ class MeasuredOperator final : public Operator {
     PlanNodeStatistics& statistics_;
 };
 
+class CountedOperator final : public Operator {
+  public:
+    CountedOperator(OperatorPtr inner, PlanNodeStatistics& statistics)
+        : inner_(std::move(inner)), statistics_(statistics) {}
+
+    Status run(PushTarget& target) override {
+        ++statistics_.loops;
+        TransformTarget counter(target, [&](Chunk& chunk) {
+            statistics_.rows += chunk.size;
+            return target.push(chunk);
+        });
+        return inner_->run(counter);
+    }
+
+  private:
+    OperatorPtr inner_;
+    PlanNodeStatistics& statistics_;
+};
+
 }  // namespace
 
 OperatorPtr make_operator_tree(const PhysicalNode& node, ExecContext& context) {
@@ -172,6 +191,9 @@ OperatorPtr make_operator_tree(const PhysicalNode& node, ExecContext& context) {
     const auto make_local = [&]() -> OperatorPtr {
         OperatorPtr plain = make_plain(node, context);
         if (!context.worker.statistics) return plain;
+        if (context.worker.only_counts_rows)
+            return std::make_unique<CountedOperator>(std::move(plain),
+                                                     (*context.worker.statistics)[&node]);
         return std::make_unique<MeasuredOperator>(std::move(plain),
                                                   (*context.worker.statistics)[&node]);
     };

@@ -40,6 +40,7 @@ ParallelPipeline::Worker::Worker(ParallelPipeline& pipeline, RemoteFragment* rem
     context.statement.reads_once = pipeline.context_.statement.reads_once;
     context.worker.scope = &pipeline.scope_;
     if (pipeline.context_.worker.statistics) context.worker.statistics = &statistics;
+    context.worker.only_counts_rows = pipeline.context_.worker.only_counts_rows;
     if (!remote) tree = make_operator_tree(pipeline.divided_.pipeline, context);
 }
 

@@ -36,11 +36,11 @@ class CronRun {
         std::unique_ptr<Session> session = login.ok() ? std::move(*login) : nullptr;
         return job_.run(session ? session->cancel_token() : no_session_, [&]() -> Status {
             const std::int32_t process_id = session ? session->process_id() : 0;
-            Result<CronResult> attempt = claim(process_id, setting("cron.log_run") == "on");
+            Result<QueryResult> attempt = claim(process_id, setting("cron.log_run") == "on");
             // Above a storage quota, the run may be the one that frees space.
             if (!attempt.ok() && attempt.error().state() == SqlState::kDiskFull)
                 attempt = claim(process_id, false);
-            const CronResult claimed = TRY(std::move(attempt));
+            const QueryResult claimed = TRY(std::move(attempt));
             if (claimed.rows.empty()) return {};
             if (session) return execute(claimed.rows[0][0].as<std::string_view>(), *session);
             return record("failed", fmt::format("connection failed: {}", login.error().message()));
@@ -52,7 +52,7 @@ class CronRun {
         return instance_.parts().setting_files->value(name);
     }
 
-    Result<CronResult> query(std::string_view sql) const {
+    Result<QueryResult> query(std::string_view sql) const {
         return query_cron_tables(instance_, job_.stored().origin.database, sql, true);
     }
 
@@ -80,7 +80,7 @@ class CronRun {
     }
 
     /// Returns the command, or no row if another node has started this run or the job has changed.
-    Result<CronResult> claim(std::int32_t process_id, bool logs_run) const {
+    Result<QueryResult> claim(std::int32_t process_id, bool logs_run) const {
         return query(fmt::format(R"(
             WITH claimed AS (
                 UPDATE cron.job_state s SET started_until = {} FROM cron.job j
@@ -102,7 +102,7 @@ class CronRun {
             instance_.parts().report(
                 Severity::kLog, fmt::format("cron job {} starting: {}", task_.job_id, command));
         if (!session.cancel_token().check().ok()) return record("failed", "job canceled");
-        const Result<CronResult> result = run_cron_query(session, command, false);
+        const Result<QueryResult> result = run_query_string(session, command, false);
         if (!result.ok()) {
             session.report(result.error(), command);
             return record("failed", cron_error_text(result.error().diagnostic()));
@@ -136,7 +136,7 @@ class CronRun {
 }  // namespace
 
 void run_cron_job(DurableJob& job, Instance& instance) {
-    const Status done = run_on_cron_fiber(instance, [&] { return CronRun(job, instance).run(); });
+    const Status done = run_on_worker_fiber(instance, [&] { return CronRun(job, instance).run(); });
     if (!done.ok())
         instance.parts().report(Severity::kWarning,
                                 fmt::format("could not record a run of cron job {}: {}",

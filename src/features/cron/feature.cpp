@@ -106,8 +106,8 @@ Status CronScheduler::run_round(std::vector<std::unique_ptr<DurableJob>>& due,
         std::uint64_t& own = runs_by_user[task.user];
         if (!(role && role->superuser) && !is_below_fair_share(own, running_.size(), capacity))
             continue;
-        const Status numbered = run_on_cron_fiber(instance_, [&]() -> Status {
-            const CronResult next = TRY(
+        const Status numbered = run_on_worker_fiber(instance_, [&]() -> Status {
+            const QueryResult next = TRY(
                 query_cron_tables(instance_, database, "SELECT nextval('cron.runid_seq')", false));
             task.run_id = next.rows[0][0].as<std::int64_t>();
             return {};
@@ -139,8 +139,8 @@ Status CronScheduler::read_jobs(Oid database, Round& round) {
         "{1} - (schedule !~* 'second|@re')::int FROM {0} j ON CONFLICT DO NOTHING; ",
         active, now_);
     const auto is_current = [](const std::vector<Value>& row) { return row[0].as<bool>(); };
-    CronResult result;
-    TRY(run_on_cron_fiber(instance_, [&]() -> Status {
+    QueryResult result;
+    TRY(run_on_worker_fiber(instance_, [&]() -> Status {
         result = TRY(query_cron_tables(instance_, database, read, false));
         if (!std::ranges::all_of(result.rows, is_current))
             result = TRY(query_cron_tables(instance_, database, synchronize + read, false));

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "catalog/authority.h"
+#include "features/monitoring_history/index_advice.h"
 #include "features/monitoring_history/node_history.h"
 #include "functions/set/value_rows.h"
 #include "session/instance_parts.h"
@@ -105,6 +106,86 @@ SetRows read_statement_history(std::span<const Value>, SessionContext& session) 
     return listed_rows(std::move(rows));
 }
 
+Result<std::vector<RecordedPlan>> read_plans(SessionContext& session) {
+    // Reading the uses also records the newest descriptions.
+    Records uses = TRY(read_records(RecordKind::kPlanUses, session));
+    return recorded_plans(std::move(uses), TRY(read_records(RecordKind::kPlanTexts, session)),
+                          earliest_shown(session));
+}
+
+bool may_see_plan(const RecordedPlan& plan, SessionContext& session) {
+    const AccessChecker authority(session.catalog(), session.database());
+    return authority.acts_as(session.current_role(), kReadAllStatsRole) ||
+           authority.acts_as(session.current_role(), plan.key.role);
+}
+
+SetRows read_plan_history(std::span<const Value>, SessionContext& session) {
+    const auto text = [](const std::string& of) {
+        return of.empty() ? no_text() : Value::text(of);
+    };
+    const auto real = [](double number) { return Value::of<double>({type_oid::kFloat8}, number); };
+    const auto id = [](std::uint64_t bits) { return Value::int8(static_cast<std::int64_t>(bits)); };
+    const auto count = [](double number) {
+        return Value::int8(number >= 0 && number < 1e18 ? static_cast<std::int64_t>(number) : 0);
+    };
+    PendingRows rows;
+    for (const RecordedPlan& plan : TRY(read_plans(session))) {
+        TRY(session.cancel_token().check());
+        const auto database = session.catalog().databases().find(plan.key.database);
+        if (database == session.catalog().databases().end() || !may_see_plan(plan, session))
+            continue;
+        const RoleDescriptor* role = session.catalog().role(plan.key.role);
+        const auto& [calls, returned, nanos, squared_nanos, first_at, last_at] = plan.total;
+        const double mean = nanos / calls;
+        const bool is_pinned =
+            std::ranges::any_of(database->second->pinned_plans, [&](const PinnedPlan& pinned) {
+                return pinned.fingerprint == plan.key.fingerprint &&
+                       pinned.hints == plan.description.hints;
+            });
+        rows.push_back({text(database->second->name), role ? text(role->name) : no_text(),
+                        id(plan.key.fingerprint), id(plan.key.plan), text(plan.description.query),
+                        count(calls), real(nanos / 1e6), real(mean / 1e6),
+                        real(std::sqrt(std::max(0.0, squared_nanos / calls - mean * mean)) / 1e6),
+                        count(returned), unix_time_value(first_at), unix_time_value(last_at),
+                        Value::boolean(plan.is_current), Value::boolean(is_pinned),
+                        plan.better_plan ? real(plan.slowdown) : Value::null({type_oid::kFloat8}),
+                        plan.better_plan ? id(plan.better_plan) : Value::null({type_oid::kInt8}),
+                        text(plan.description.hints), text(plan.description.plan)});
+    }
+    return listed_rows(std::move(rows));
+}
+
+SetRows read_index_advice(std::span<const Value>, SessionContext& session) {
+    std::vector<RecordedPlan> plans = TRY(read_plans(session));
+    std::erase_if(
+        plans, [&](const RecordedPlan& plan) { return plan.key.database != session.database(); });
+    return listed_rows(TRY(index_advice(
+        plans, [&](const RecordedPlan& plan) { return may_see_plan(plan, session); }, session)));
+}
+
+constexpr SetColumn kPlanColumns[] = {{"database", type_oid::kText},
+                                      {"role", type_oid::kText},
+                                      {"queryid", type_oid::kInt8},
+                                      {"planid", type_oid::kInt8},
+                                      {"query", type_oid::kText},
+                                      {"calls", type_oid::kInt8},
+                                      {"total_ms", type_oid::kFloat8},
+                                      {"mean_ms", type_oid::kFloat8},
+                                      {"stddev_ms", type_oid::kFloat8},
+                                      {"rows", type_oid::kInt8},
+                                      {"first_used", type_oid::kTimestamptz},
+                                      {"last_used", type_oid::kTimestamptz},
+                                      {"is_current", type_oid::kBool},
+                                      {"is_pinned", type_oid::kBool},
+                                      {"slowdown", type_oid::kFloat8},
+                                      {"better_planid", type_oid::kInt8},
+                                      {"hints", type_oid::kText},
+                                      {"plan", type_oid::kText}};
+constexpr Oid kInt8ArrayType = 1016;
+constexpr SetColumn kAdviceColumns[] = {
+    {"action", type_oid::kText}, {"relation", type_oid::kRegclass}, {"command", type_oid::kText},
+    {"reason", type_oid::kText}, {"saved_ms", type_oid::kFloat8},   {"bytes", type_oid::kInt8},
+    {"calls", type_oid::kInt8},  {"queryids", kInt8ArrayType}};
 constexpr SetColumn kMetricColumns[] = {{"time", type_oid::kTimestamptz},
                                         {"node", type_oid::kInt4},
                                         {"metric", type_oid::kText},
@@ -122,7 +203,11 @@ constexpr SetFunctionSpec kHistorySets[] = {
                                      kMetricColumns),
     session_set<read_statement_history>(16173, "aerolith.read_statement_history() -> setof record",
                                         "Returns the rows of aerolith.statement_history.",
-                                        kStatementColumns)};
+                                        kStatementColumns),
+    session_set<read_plan_history>(16204, "aerolith.read_plan_history() -> setof record",
+                                   "Returns the rows of aerolith.plan_history.", kPlanColumns),
+    session_set<read_index_advice>(16205, "aerolith.read_index_advice() -> setof record",
+                                   "Returns the rows of aerolith.index_advice.", kAdviceColumns)};
 
 }  // namespace
 }  // namespace history

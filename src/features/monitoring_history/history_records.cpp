@@ -57,6 +57,22 @@ std::vector<MetricSample> downsample(std::vector<MetricSample> samples, std::int
     return coarse;
 }
 
+std::string merged_record(RecordKind kind, const std::vector<std::string>& parts,
+                          std::int64_t step) {
+    switch (kind) {
+        case RecordKind::kMetrics:
+            return encode_fields(downsample(decode_all<MetricSample>(parts), step));
+        case RecordKind::kStatements:
+            return encode_fields(
+                top_statements(decode_all<TopStatement>(parts), kStatementsOfMergedRecord));
+        case RecordKind::kPlanUses:
+            return encode_fields(top_plans(decode_all<PlanUse>(parts)));
+        case RecordKind::kPlanTexts:
+            return encode_fields(decode_all<PlanText>(parts));
+    }
+    UNREACHABLE();
+}
+
 void coarsen(Records& records, std::int64_t now, const Coarsening& rule) {
     std::map<RecordKey, std::vector<std::string>> merged;
     for (auto at = records.begin(); at != records.end();) {
@@ -72,11 +88,24 @@ void coarsen(Records& records, std::int64_t now, const Coarsening& rule) {
     for (auto& [key, parts] : merged) {
         std::string& record = records[key];
         if (!record.empty()) parts.push_back(record);
-        record = key.kind == RecordKind::kMetrics
-                     ? encode_fields(downsample(decode_all<MetricSample>(parts), rule.step))
-                     : encode_fields(top_statements(decode_all<TopStatement>(parts),
-                                                    kStatementsOfMergedRecord));
+        record = merged_record(key.kind, parts, rule.step);
     }
+}
+
+/// Removes the descriptions that a later record repeats. A record that is still in its node's memory could return.
+void remove_repeated_texts(Records& records, std::int64_t now) {
+    std::set<PlanKey> seen;
+    for (auto at = records.rbegin(); at != records.rend(); ++at) {
+        if (at->first.kind != RecordKind::kPlanTexts) continue;
+        std::vector<PlanText> texts = decode_all<PlanText>({at->second});
+        if (std::erase_if(
+                texts, [&](const PlanText& text) { return !seen.insert(text.key).second; }) > 0 &&
+            at->first.start < now - kKeptInMemory)
+            at->second = texts.empty() ? std::string() : encode_fields(texts);
+    }
+    std::erase_if(records, [](const auto& each) {
+        return each.first.kind == RecordKind::kPlanTexts && each.second.empty();
+    });
 }
 
 /// Deletes the oldest records of the largest series first, so that a node with long statements displaces neither the
@@ -151,6 +180,20 @@ std::vector<TopStatement> top_statements(std::vector<TopStatement> all, std::siz
     return top;
 }
 
+std::vector<PlanUse> top_plans(const std::vector<PlanUse>& all) {
+    constexpr std::size_t kPlansOfRecord = 1000;
+    std::map<PlanKey, PlanPeriod> sums;
+    for (const auto& [key, period] : all)
+        if (period.nanos >= 0) sums[key].add(period);  // not a NaN from a faulty node
+    std::vector<PlanUse> top;
+    for (const auto& [key, period] : sums) top.push_back({key, period});
+    if (top.size() <= kPlansOfRecord) return top;
+    std::ranges::nth_element(top, top.begin() + kPlansOfRecord, std::greater(),
+                             [](const PlanUse& use) { return use.period.nanos; });
+    top.resize(kPlansOfRecord);
+    return top;
+}
+
 double duration_quantile(std::span<const std::uint64_t> counts, double share) {
     const auto& bounds = NodeCounters::kDurationMicros;
     double rank = share * std::accumulate(counts.begin(), counts.end(), 0.0);
@@ -168,11 +211,13 @@ double duration_quantile(std::span<const std::uint64_t> counts, double share) {
 
 void compact_records(Records& records, std::int64_t now, const HistoryLimits& limits) {
     constexpr std::int64_t kLengths[] = {kMinute, kHour, kDay};
+    remove_repeated_texts(records, now);
     for (const Coarsening& rule : kCoarsenings) coarsen(records, now, rule);
     std::erase_if(records, [&](const auto& each) {
         const RecordKey& key = each.first;
-        return limits.retention == 0 ||
-               key.start + kLengths[static_cast<int>(key.level)] <= now - limits.retention;
+        const std::int64_t length =
+            kLengths[static_cast<int>(key.level)] + (key.kind == RecordKind::kPlanTexts ? kDay : 0);
+        return limits.retention == 0 || key.start + length <= now - limits.retention;
     });
     limit_size(records, limits.bytes);
 }

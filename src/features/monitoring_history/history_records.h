@@ -5,11 +5,12 @@
 #include <span>
 
 #include "common/result.h"
+#include "monitoring/plan_table.h"
 #include "monitoring/statement_table.h"
 
 // The history is stored as system rows, which every node has and backups omit. On-disk format; do not change:
 //   system index 37: key = kind(u8) start(i64) node(u32) level(u8), big endian
-//                    value = the fields of a vector of MetricSample or of TopStatement
+//                    value = the fields of a vector of MetricSample, TopStatement, PlanUse or PlanText
 //   The key that is only the index has no row. Writers lock it.
 namespace aerolith::history {
 
@@ -58,7 +59,27 @@ struct TopStatement {
     void fields(auto& archive) { archive(key, database, role, text, period); }
 };
 
-enum class RecordKind : char { kMetrics = 'm', kStatements = 's' };
+struct PlanUse {
+    PlanKey key;
+    PlanPeriod period;
+
+    void fields(auto& archive) { archive(key, period); }
+};
+
+/// A node repeats the description of a plan each day on which it uses the plan. Only the newest is kept.
+struct PlanText {
+    PlanKey key;
+    PlanDescription description;
+
+    void fields(auto& archive) { archive(key, description); }
+};
+
+enum class RecordKind : char {
+    kMetrics = 'm',
+    kStatements = 's',
+    kPlanUses = 'p',
+    kPlanTexts = 't'
+};
 /// The longest time that a record covers.
 enum class Level : std::uint8_t { kOfMinute, kOfHour, kOfDay };
 
@@ -70,12 +91,15 @@ struct RecordKey {
 
     auto operator<=>(const RecordKey&) const = default;
 };
-/// Encoded vectors of MetricSample or TopStatement.
+/// Encoded vectors of the items of each RecordKind.
 using Records = std::map<RecordKey, std::string>;
 
 /// Adds up the entries of equal statements. Returns the `count` with the highest total time, and the `count` with the
 /// highest maximum.
 std::vector<TopStatement> top_statements(std::vector<TopStatement> all, std::size_t count);
+
+/// Adds up the entries of equal plans, and returns those with the highest total time.
+std::vector<PlanUse> top_plans(const std::vector<PlanUse>& all);
 
 /// Returns the duration in seconds below which `share` of the statements ended, or NaN if there were none. `counts` are
 /// the buckets of NodeCounters::durations. Interpolates within a bucket.

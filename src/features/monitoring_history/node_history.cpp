@@ -8,7 +8,8 @@
 namespace aerolith::history {
 namespace {
 
-constexpr RecordKind kRecordKinds[] = {RecordKind::kMetrics, RecordKind::kStatements};
+constexpr RecordKind kRecordKinds[] = {RecordKind::kMetrics, RecordKind::kStatements,
+                                       RecordKind::kPlanUses, RecordKind::kPlanTexts};
 
 struct RecentRequest {
     RecordKind kind = RecordKind::kMetrics;

@@ -13,6 +13,7 @@ namespace aerolith::history {
 
 Recorder::Recorder(Instance::Parts& node) : node_(node), last_(read_totals()) {
     node_.statements.take_recent(true);
+    node_.plans.take_recent(true);
 }
 
 Recorder::Totals Recorder::read_totals() const {
@@ -75,6 +76,26 @@ void Recorder::add_statements() {
     candidates_ = top_statements(std::move(candidates_), kCandidates);
 }
 
+void Recorder::add_plans() {
+    std::vector<PlanTable::Recent> recent = node_.plans.take_recent(true);
+    if (recent.empty()) return;
+    if (const std::int64_t now = system_clock().wall_micros();
+        now / kMinute != plans_start_ / kMinute) {
+        plans_start_ = now;
+        plan_uses_.clear();
+        plan_texts_.clear();
+    }
+    const std::size_t known_texts = plan_texts_.size();
+    for (auto& [key, period, description] : recent) {
+        plan_uses_.push_back({key, period});
+        if (description) plan_texts_.push_back({key, std::move(*description)});
+    }
+    plan_uses_ = top_plans(plan_uses_);
+    records_[{RecordKind::kPlanUses, plans_start_}] = encode_fields(plan_uses_);
+    if (plan_texts_.size() > known_texts)
+        records_[{RecordKind::kPlanTexts, plans_start_}] = encode_fields(plan_texts_);
+}
+
 void Recorder::sample() {
     constexpr std::size_t kStatementsOfMinute = 10;
     const std::int64_t now = system_clock().wall_micros();
@@ -89,6 +110,7 @@ void Recorder::sample() {
     const std::vector<TopStatement> top = top_statements(candidates_, kStatementsOfMinute);
 
     const std::lock_guard lock(mutex_);
+    add_plans();
     records_[{RecordKind::kMetrics, start_}] = encode_fields(samples_);
     if (!top.empty()) records_[{RecordKind::kStatements, start_}] = encode_fields(top);
     std::erase_if(records_,
@@ -100,12 +122,15 @@ void Recorder::pause() {
     node_.statements.take_recent(false);
     start_ = 0;
     const std::lock_guard lock(mutex_);
+    node_.plans.take_recent(false);
+    plans_start_ = 0;
     records_.clear();
 }
 
-std::vector<RecentRecord> Recorder::read(RecordKind kind, std::int64_t since) const {
+std::vector<RecentRecord> Recorder::read(RecordKind kind, std::int64_t since) {
     const Unmetered unmetered;  // a statement must not be paused while it holds the mutex
     const std::lock_guard lock(mutex_);
+    if (kind == RecordKind::kPlanUses && node_.plans.is_enabled()) add_plans();
     std::vector<RecentRecord> found;
     for (const auto& [key, value] : records_)
         if (key.kind == kind && key.start >= since) found.push_back({key.start, value});

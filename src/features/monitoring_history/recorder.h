@@ -25,7 +25,7 @@ class Recorder {
     /// Discards the records, and the activity since the last call.
     void pause();
     /// Returns the records that start at `since` or later. The last one can still grow.
-    std::vector<RecentRecord> read(RecordKind kind, std::int64_t since) const;
+    std::vector<RecentRecord> read(RecordKind kind, std::int64_t since);
 
   private:
     struct Totals {
@@ -36,6 +36,8 @@ class Recorder {
     Totals read_totals() const;
     std::vector<double> measure();
     void add_statements();
+    /// Moves the recent executions of the PlanTable to the records. REQUIRES: the mutex is held.
+    void add_plans();
 
     Instance::Parts& node_;
     Totals last_;
@@ -44,7 +46,11 @@ class Recorder {
     std::vector<MetricSample> samples_;
     std::vector<TopStatement> candidates_;
 
-    mutable std::mutex mutex_;
+    std::mutex mutex_;
+    // The plans of the current minute, which readers bring up to date; under mutex_.
+    std::int64_t plans_start_ = 0;
+    std::vector<PlanUse> plan_uses_;
+    std::vector<PlanText> plan_texts_;
     Records records_;  // with node 0; under mutex_
 };
 

@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "parser/antlr/hint_comment.h"
 #include "sql_symbols.h"
 
 namespace aerolith::antlr_glue {
@@ -46,6 +47,7 @@ std::optional<QueryPattern> pattern_of(std::string_view text, const std::vector<
         }
         pattern.key += '\0';
     }
+    pattern.key += hint_comment(text, tokens, 0, words.size());
     return pattern;
 }
 

@@ -67,9 +67,10 @@ StatementShape ShapeFinder::find(std::string_view text, std::uint32_t statement,
     Fingerprint fingerprint;
     constants_.clear();
     const std::uint32_t origin = tokens_[nodes_[statement].token].begin;
-    std::uint32_t kept_to = 0;
+    std::uint32_t kept_to = 0, explained = 0;
     for (std::uint32_t node = statement; node < nodes_[statement].end; ++node) {
         if (nodes_[node].is_rule) {
+            if (is_rule(node, sql::RuleExplainable)) explained = node;
             if (keeps_numbers(node)) kept_to = std::max(kept_to, nodes_[node].end);
             continue;
         }
@@ -97,10 +98,13 @@ StatementShape ShapeFinder::find(std::string_view text, std::uint32_t statement,
             fingerprint.add_token(token.type, word);
     }
     shape.fingerprint = std::max<std::uint64_t>(fingerprint.hash, 1);
-    if (constants_.empty()) return shape;
-    auto* kept =
-        static_cast<StatementShape::Constant*>(arena.allocate(std::span(constants_).size_bytes()));
-    shape.constants = {kept, std::uninitialized_copy(constants_.begin(), constants_.end(), kept)};
+    if (!constants_.empty()) {
+        auto* kept = static_cast<StatementShape::Constant*>(
+            arena.allocate(std::span(constants_).size_bytes()));
+        shape.constants = {kept,
+                           std::uninitialized_copy(constants_.begin(), constants_.end(), kept)};
+    }
+    if (explained != 0) shape.explained_fingerprint = find(text, explained + 1, arena).fingerprint;
     return shape;
 }
 

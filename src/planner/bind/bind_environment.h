@@ -75,6 +75,8 @@ struct BindEnvironment {
     LiteralParameters* literals = nullptr;
     /// Limits the partitions that are bound; null expands tables to all their partitions.
     PartitionChoice* partitions = nullptr;
+    /// If set, returns a table with the indexes that the planner is to assume. The plan must then not run.
+    std::function<RelationPtr(const RelationPtr&)> with_assumed_indexes = {};
 };
 
 }  // namespace aerolith

@@ -4,10 +4,12 @@
 
 #include "catalog/index_methods.h"
 #include "catalog/virtual_table.h"
+#include "planner/cost/document_selectivity.h"
 #include "planner/cost/estimated_value.h"
 #include "planner/cost/group_estimates.h"
 #include "planner/cost/joint_selectivity.h"
 #include "planner/cost/term_selectivity.h"
+#include "planner/hints/plan_hints.h"
 #include "planner/logical/comparisons.h"
 #include "planner/logical/filtered_scan.h"
 #include "types/type_info.h"
@@ -82,6 +84,7 @@ void Estimator::register_scan(const LogicalScan& scan) {
         facts.unique = includes_unique_key(*scan.table, {column.number});
         if (facts.statistics)
             facts.terms = term_shares_of(*scan.table, column.number, *facts.statistics);
+        has_paths_ |= facts.has_paths = facts.statistics && !facts.statistics->paths.empty();
         columns_[column.id] = facts;
     }
     if (scan.statistics && !scan.columns.empty()) register_index_expressions(scan);
@@ -101,6 +104,7 @@ void Estimator::register_index_expressions(const LogicalScan& scan) {
             estimates.statistics = &found->second;
             estimates.unique = false;
             estimates.terms = nullptr;
+            estimates.has_paths = false;
             const auto group = scan.statistics->groups.find(index.index);
             estimates.number = group == scan.statistics->groups.end()
                                    ? std::int16_t{0}
@@ -166,8 +170,10 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
     if (is_barrier_filter(op)) {
         // These statistics would confirm guesses about parts of hidden values.
         for (const ColumnId id : output_columns(op)) {
-            if (const auto known = columns_.find(id); known != columns_.end())
+            if (const auto known = columns_.find(id); known != columns_.end()) {
                 known->second.terms = nullptr;
+                known->second.has_paths = false;
+            }
             expressions_.erase(id);
         }
     }
@@ -224,7 +230,21 @@ double Estimator::distinct(const Expr& expr, double rows) const {
     if (column && column->unique) return std::max(1.0, column->table_rows);
     if (column && column->statistics)
         return std::max(1.0, std::min(column->statistics->distinct, column->table_rows));
+    if (const ColumnStatistics* document = document_statistics(expr))
+        if (const PathStatistics* path = find_path_statistics(*document, expr))
+            return std::max(1.0, path->values.distinct);
     return std::max(1.0, std::min(rows, 200.0));
+}
+
+const ColumnStatistics* Estimator::document_statistics(const Expr& expr) const {
+    const auto column = has_paths_ ? columns_.find(first_column_read(expr)) : columns_.end();
+    if (column == columns_.end() || !column->second.has_paths) return nullptr;
+    // The statistics of an indexed expression come from a larger sample.
+    const bool is_other = any_node(expr, [&](const Expr& node) {
+        return node.kind == ExprKind::kColumn ? node.column() != column->first
+                                              : facts(node) && node.kind != ExprKind::kRelabel;
+    });
+    return is_other ? nullptr : column->second.statistics;
 }
 
 /// Returns the fraction of left rows whose join keys occur on the right side, or nullopt if that is unknown.
@@ -313,12 +333,24 @@ double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows
     return std::max(1.0, std::min(all, input_rows));
 }
 
+double Estimator::corrected_rows(const LogicalOp& op, double rows) const {
+    const Hint* hint = hints_ && hints_->has(Hint::Kind::kRows)
+                           ? hints_->find(Hint::Kind::kRows, relation_names(op))
+                           : nullptr;
+    // The other side of such a join has no name.
+    if (hint && op.kind == LogicalKind::kJoin &&
+        (relation_names(op.child(0)) == hint->relations ||
+         relation_names(op.child(1)) == hint->relations))
+        return rows;
+    return hint ? hint->rows.of(rows) : rows;
+}
+
 double Estimator::rows(const LogicalOp& op) const {
     switch (op.kind) {
         case LogicalKind::kEmpty:
             return 1;
         case LogicalKind::kScan:
-            return table_rows(op.as<LogicalScan>());
+            return corrected_rows(op, table_rows(op.as<LogicalScan>()));
         case LogicalKind::kVirtualScan:
             return system_table_rows(op.as<LogicalVirtualScan>().table->name);
         case LogicalKind::kValues:
@@ -328,9 +360,12 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kProjectSet:
             return rows(op.child()) * 100;
         case LogicalKind::kFilter:
+            if (const auto* scan = hints_ ? below_filters(op).try_as<LogicalScan>() : nullptr)
+                return corrected_rows(
+                    op, std::max(1.0, table_rows(*scan) * selectivity(filter_conditions(op).all)));
             return std::max(1.0, rows(op.child()) * selectivity(op.as<LogicalFilter>()));
         case LogicalKind::kJoin:
-            return join_rows(op.as<LogicalJoin>());
+            return corrected_rows(op, join_rows(op.as<LogicalJoin>()));
         case LogicalKind::kAggregate: {
             const auto& aggregate = op.as<LogicalAggregate>();
             std::vector<const Expr*> keys;

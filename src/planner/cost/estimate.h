@@ -9,14 +9,20 @@
 namespace aerolith {
 
 class EvalContext;
+struct PlanHints;
 class TermSelectivity;
 
 /// Estimates row counts and selectivities from ANALYZE statistics, using PostgreSQL's defaults where there are none
 /// (PostgreSQL manual, "Row Estimation Examples"). Not thread-safe.
 class Estimator {
   public:
-    /// `eval` evaluates stable expressions such as now() - interval '1 day' for estimates.
-    explicit Estimator(EvalContext& eval) : eval_(&eval) {}
+    /// `eval` evaluates stable expressions such as now() - interval '1 day' for estimates. `hints` may be null.
+    explicit Estimator(EvalContext& eval, const PlanHints* hints = nullptr)
+        : eval_(&eval), hints_(hints) {}
+
+    const PlanHints* hints() const { return hints_; }
+    /// Applies a Rows hint for the relations below `op` to an estimate.
+    double corrected_rows(const LogicalOp& op, double rows) const;
 
     /// Collects the statistics of all columns in the tree under `op`. Call it once with the root of a statement;
     /// subqueries are registered when they are planned.
@@ -57,7 +63,8 @@ class Estimator {
         bool unique = false;
         TableStatisticsPtr keep;
         std::shared_ptr<TermSelectivity> terms;
-        RelationPtr table;  // null if the column comes from a WITH query
+        bool has_paths = false;  // ColumnStatistics::paths exist and may be used
+        RelationPtr table;       // null if the column comes from a WITH query
         std::int16_t number = 0;
         // Identifies the column's table or CTE scan by that scan's first column id
         ColumnId scan = 0;
@@ -101,6 +108,11 @@ class Estimator {
     const ColumnEstimates* facts(const Expr& expr) const;
     std::optional<Comparison> comparison_of(const Expr& condition) const;
     std::optional<Restriction> restriction_of(const Expr& condition) const;
+    /// Returns the statistics of the only column that the expression reads, if it is a jsonb column with paths.
+    const ColumnStatistics* document_statistics(const Expr& expr) const;
+    /// Like add_dependence(), for conditions on the same path of a document.
+    void add_path_dependence(std::span<const Expr* const> conditions,
+                             std::vector<double>& shares) const;
     double call_selectivity(const Expr& call) const;
     /// Returns nullopt if the call is not a SpatialCall.
     std::optional<double> spatial_call_selectivity(const Expr& call) const;
@@ -117,10 +129,12 @@ class Estimator {
     double join_rows(const LogicalJoin& join) const;
 
     EvalContext* eval_;
+    const PlanHints* hints_;
     std::map<ColumnId, ColumnEstimates> columns_;
     std::multimap<ColumnId, ExpressionEstimates>
         expressions_;  // by the first column that they read
     std::map<std::uint32_t, CteEstimates> ctes_;
+    bool has_paths_ = false;  // of any column
     mutable bool has_ignored_skew_ = false, has_read_setting_ = false;
 };
 

@@ -10,6 +10,7 @@
 
 #include <cmath>
 #include <numeric>
+#include "planner/cost/document_selectivity.h"
 #include "planner/cost/spatial_selectivity.h"
 
 namespace aerolith {
@@ -305,8 +306,8 @@ double Estimator::call_selectivity(const Expr& call) const {
                 return equal_selectivity(facts(*text), *make_column(0, text->type));
             if (right->kind != ExprKind::kColumn && !other)
                 return equal_selectivity(column, *right);
-            return 1.0 / std::max(column ? distinct(*left, column->table_rows) : 200,
-                                  other ? distinct(*right, other->table_rows) : 200);
+            return 1.0 / std::max(distinct(*left, column ? column->table_rows : 200),
+                                  distinct(*right, other ? other->table_rows : 200));
         case OperatorKind::kNotEqual:
             return clamp(1 - equal_selectivity(column, *right));
         case OperatorKind::kLess:
@@ -326,6 +327,11 @@ double Estimator::call_selectivity(const Expr& call) const {
 }
 
 double Estimator::selectivity(const Expr& condition) const {
+    const bool is_compound = condition.kind == ExprKind::kAnd || condition.kind == ExprKind::kOr;
+    if (const ColumnStatistics* document = is_compound ? nullptr : document_statistics(condition))
+        if (const std::optional<double> share =
+                document_selectivity(*document, {&condition}, *eval_))
+            return *share;
     switch (condition.kind) {
         case ExprKind::kConstant:
             return !condition.value().is_null() && condition.value().as<bool>() ? 1 : 0;
@@ -439,6 +445,28 @@ void Estimator::add_dependence(std::span<const Expr* const> conditions,
     }
 }
 
+void Estimator::add_path_dependence(std::span<const Expr* const> conditions,
+                                    std::vector<double>& shares) const {
+    std::map<std::pair<const PathStatistics*, ColumnId>, std::vector<std::size_t>> by_path;
+    for (std::size_t at = 0; at < conditions.size(); ++at)
+        if (const ColumnStatistics* document = document_statistics(*conditions[at]))
+            if (const PathStatistics* path = find_path_statistics(*document, *conditions[at]);
+                path && path->values_per_row == 1)
+                by_path[{path, *columns_read_by(*conditions[at]).begin()}].push_back(at);
+    for (const auto& [path, positions] : by_path) {
+        std::vector<const Expr*> all;
+        for (const std::size_t at : positions) all.push_back(conditions[at]);
+        const std::optional<double> share =
+            all.size() > 1 ? document_selectivity(*document_statistics(*all[0]), all, *eval_)
+                           : std::nullopt;
+        if (!share) continue;
+        double least = *share;
+        for (const std::size_t at : positions)
+            least = std::min(least, std::exchange(shares[at], 1));
+        shares[positions[0]] = least;
+    }
+}
+
 std::vector<double> Estimator::selectivities(std::span<const Expr* const> conditions) const {
     std::vector<double> shares;
     std::map<const ColumnEstimates*, std::pair<std::size_t, Comparison>> open_ranges;
@@ -472,6 +500,7 @@ std::vector<double> Estimator::selectivities(std::span<const Expr* const> condit
         }
     }
     if (conditions.size() > 1) add_dependence(conditions, shares);
+    if (conditions.size() > 1 && has_paths_) add_path_dependence(conditions, shares);
     return shares;
 }
 

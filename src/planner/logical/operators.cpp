@@ -21,6 +21,7 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       index_expressions(clone_all(other.index_expressions)),
       table(other.table),
       alias(other.alias),
+      repetition(other.repetition),
       columns(other.columns),
       statistics(other.statistics),
       stored_bytes(other.stored_bytes),

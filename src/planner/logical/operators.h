@@ -135,6 +135,8 @@ struct LogicalScan : LogicalOpOf<LogicalScan, LogicalKind::kScan> {
     std::vector<IndexExpressions> index_expressions;  // for expression and partial indexes
     RelationPtr table;
     std::string alias;
+    std::uint32_t repetition =
+        0;  // the earlier items of FROM in the statement that have this alias
     std::vector<ScanColumn> columns;
     TableStatisticsPtr statistics;
     double stored_bytes = 0;  // the table's size, used if there are no statistics

@@ -50,6 +50,7 @@ struct PhysicalScan : PhysicalNode {
     PhysicalScan() : PhysicalNode(PlanKind::kScan) {}
     RelationPtr table;
     std::string alias;
+    std::uint32_t repetition = 0;  // see LogicalScan; not sent to other nodes
     // Points into `table`; null to read the table in its own key order
     const IndexDescriptor* index = nullptr;
     IndexRange range;

@@ -62,9 +62,10 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan, const Condition
                                         const Estimator& estimator);
 
 /// Returns a path that combines several indexes, for the branches of an OR or for different conditions. Returns nullopt
-/// if a single index is as good.
-std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
-                                      const Estimator& estimator);
+/// if a single index is as good, unless `may_use` is set. That limits the indexes; null stands for the table's key.
+std::optional<AccessPath> bitmap_path(
+    const LogicalScan& scan, const ConditionList& conditions, const Estimator& estimator,
+    const std::function<bool(const IndexDescriptor*)>& may_use = {});
 
 /// Appends nearest-neighbor paths, if the sort key `first` is the distance of a spatial column from a point, or
 /// is relaxed and an IndexKind::nearest_path provides it.

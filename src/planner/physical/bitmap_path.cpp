@@ -12,9 +12,11 @@ class SearchFinder {
         std::vector<std::size_t> consumed;  // see AccessPath
     };
 
-    SearchFinder(const LogicalScan& scan, const Estimator& estimator)
+    SearchFinder(const LogicalScan& scan, const Estimator& estimator,
+                 const std::function<bool(const IndexDescriptor*)>& may_use)
         : scan_(scan),
           estimator_(estimator),
+          may_use_(may_use),
           table_rows_(std::max(1.0, estimator.table_rows(scan))) {}
 
     /// Returns the cheapest search, intersected with searches for other conditions that save more than they cost.
@@ -60,7 +62,9 @@ class SearchFinder {
     std::vector<Found> candidates(const ConditionList& conditions) const {
         std::vector<Found> all;
         for (AccessPath& path : single_paths(scan_, conditions, estimator_)) {
-            if (path.consumed.empty() || path.by_ctid) continue;
+            if (path.consumed.empty() || path.by_ctid ||
+                (may_use_ && !may_use_(path.search ? path.search->rows.index : path.index)))
+                continue;
             is_lossy_ |= !path.rechecked.empty();
             all.push_back({path.search ? std::move(path.search->rows) : range_of(path, conditions),
                            std::move(path.consumed)});
@@ -103,6 +107,7 @@ class SearchFinder {
 
     const LogicalScan& scan_;
     const Estimator& estimator_;
+    const std::function<bool(const IndexDescriptor*)>& may_use_;
     const double table_rows_;
     mutable bool is_lossy_ = false;
 };
@@ -110,10 +115,14 @@ class SearchFinder {
 }  // namespace
 
 std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
-                                      const Estimator& estimator) {
-    const SearchFinder finder(scan, estimator);
+                                      const Estimator& estimator,
+                                      const std::function<bool(const IndexDescriptor*)>& may_use) {
+    const SearchFinder finder(scan, estimator, may_use);
     std::optional<SearchFinder::Found> found = finder.best(conditions);
-    if (!found || found->rows.parts.empty()) return std::nullopt;
+    // inverted_path() has a search of one inverted index.
+    if (!found ||
+        (found->rows.parts.empty() && (!may_use || found->rows.kind == RowSearch::Kind::kTerms)))
+        return std::nullopt;
     AccessPath path;
     path.selectivity = found->rows.share;
     path.consumed = std::move(found->consumed);

@@ -66,6 +66,7 @@ PhysicalPlan PhysicalBuilder::build_plan(const LogicalOp& root, double fraction)
     plan.has_risky_estimate = has_risky_estimate_;
     plan.correlation_count = next_correlation_;
     plan.read_only = read_only_;
+    plan.subqueries = std::move(built_subqueries_);
     return plan;
 }
 
@@ -186,9 +187,12 @@ std::shared_ptr<PhysicalSubquery> PhysicalBuilder::build_subquery(const Subquery
         has_risky_estimate_ |= inner.has_risky_estimate_;
         next_correlation_ = inner.next_correlation_;
         subqueries_ = inner.subqueries_;
+        if (is_in_fallback_) return;
+        built_subqueries_.push_back(physical);
+        std::ranges::move(inner.built_subqueries_, std::back_inserter(built_subqueries_));
     });
     if (physical->constant && call.kind != SubqueryKind::kExists && only_reads())
-        add_parallelism(physical->plan, parallel_settings(methods_.eval));
+        add_parallelism(physical->plan, parallel_settings(methods_.eval, estimator_.hints()));
     if (call.comparison) {
         // resolve() has already resolved the comparison's outer columns. Resolve the subquery's columns.
         ExprPtr comparison = call.comparison->clone();

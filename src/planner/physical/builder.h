@@ -96,6 +96,7 @@ class PhysicalBuilder {
     /// and result columns, which its copies share.
     std::map<std::pair<SubqueryKind, std::vector<ColumnId>>, std::shared_ptr<PhysicalSubquery>>
         init_plans_;
+    std::vector<std::shared_ptr<const PhysicalSubquery>> built_subqueries_;
     std::uint32_t next_correlation_ = 0, subqueries_ = 0;
     const LogicalOp* root_ = nullptr;
     // Whether is_repeatable() holds for `root_`; computed on first use

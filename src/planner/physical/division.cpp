@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "planner/fragment/fragment.h"
+#include "planner/hints/plan_outline.h"
 #include "planner/nodes/hash_join.h"
 #include "planner/physical/remote_rows.h"
 
@@ -54,6 +55,21 @@ int worker_count(const PhysicalNode& source, double bytes, const ParallelSetting
     return std::min(workers, settings.workers);
 }
 
+/// Returns the last hint of the kind that applies to a table that `source` divides, or null.
+const Hint* hint_for(const PhysicalNode& source, Hint::Kind kind,
+                     const ParallelSettings& settings) {
+    if (!settings.hints || !settings.hints->has(kind)) return nullptr;
+    const RelationNames names = relation_names(source);
+    for (const std::string& name : names)
+        if (const Hint* hint = settings.hints->find(kind, {name})) return hint;
+    for (auto hint = settings.hints->all.rbegin(); hint != settings.hints->all.rend(); ++hint)
+        if (hint->kind == kind &&
+            (hint->relations.empty() ||
+             std::ranges::find_first_of(names, hint->relations) != names.end()))
+            return &*hint;
+    return nullptr;
+}
+
 bool has_join(const PhysicalNode& pipeline) {
     return pipeline.kind == PlanKind::kHashJoin ||
            (!pipeline.children.empty() && has_join(pipeline.child()));
@@ -102,8 +118,8 @@ double number_setting(EvalContext& eval, std::string_view name) {
     return value;
 }
 
-ParallelSettings parallel_settings(EvalContext& eval) {
-    ParallelSettings settings{.eval = eval};
+ParallelSettings parallel_settings(EvalContext& eval, const PlanHints* hints) {
+    ParallelSettings settings{.eval = eval, .hints = hints};
     settings.workers = static_cast<int>(number_setting(eval, "max_parallel_workers_per_gather"));
     settings.min_bytes = number_setting(eval, "min_parallel_table_scan_size");
     settings.setup_cost = number_setting(eval, "parallel_setup_cost");
@@ -139,6 +155,9 @@ double push_down_source(PhysicalNode& pipeline, const ParallelSettings& settings
     if (!settings.may_push_down || !source || source->kind != PlanKind::kScan ||
         !has_join(pipeline) || !can_distribute(*source, settings.eval))
         return 0;
+    if (const Hint* placement = hint_for(*source, Hint::Kind::kPlacement, settings);
+        placement && placement->allows(Hint::kLocal))
+        return 0;
     const double gain =
         pushdown_gain({*source, source->rows, source->rows}, *source, input_of(*source, settings));
     if (gain <= 0) return 0;
@@ -166,12 +185,25 @@ Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragm
         least = cost;
     };
     const bool may_spread = settings.may_run_ahead && exchange.share_read == 1;
-    const int workers = may_spread ? worker_count(*source, input.bytes, settings) : 0;
+    const Hint *threads = hint_for(*source, Hint::Kind::kParallel, settings),
+               *placement = hint_for(*source, Hint::Kind::kPlacement, settings);
+    const int workers =
+        !may_spread ? 0
+        : threads
+            ? std::min(threads->workers,
+                       static_cast<int>(number_setting(settings.eval, "max_parallel_workers")))
+            : worker_count(*source, input.bytes, settings);
+    const bool needs_workers = workers > 0 && threads && threads->is_hard;
+    if (needs_workers) least = HUGE_VAL;
     if (workers > 0) consider({workers, 0});
-    if (!can_distribute(fragment, settings.eval)) return best;
+    if ((placement && placement->allows(Hint::kLocal)) || !can_distribute(fragment, settings.eval))
+        return best;
+    if (placement && may_spread) return {workers, static_cast<int>(settings.eval.other_nodes())};
     if (input.remote > 0) {
         least += transfer_cost(input.remote, input.bytes * input.remote / input.rows);
-        const double gain = settings.may_push_down ? pushdown_gain(exchange, fragment, input) : -1;
+        const double gain = settings.may_push_down && !needs_workers
+                                ? pushdown_gain(exchange, fragment, input)
+                                : -1;
         if (gain > 0) {
             best = {.is_pushed_down = true};
             least -= gain;

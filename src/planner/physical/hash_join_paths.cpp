@@ -122,7 +122,7 @@ void offer_hash_join(const JoinInputs& join, PathSet& set) {
         });
         const double build = right->total_cost +
                              right->rows * share * PhysicalHashJoin::kBuildRowCost +
-                             (join.search.methods.hash_join ? 0 : kDisabledCost);
+                             (join.allows(Hint::kHashJoin) ? 0 : kDisabledCost);
         const double stopped = is_filtered ? left->rows - join.rows : 0;
         PathProperties path =
             left->plus(build + PhysicalHashJoin::probe_cost(left->rows, stopped) +

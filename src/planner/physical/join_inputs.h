@@ -3,6 +3,7 @@
 #include <array>
 #include <set>
 
+#include "planner/hints/plan_hints.h"
 #include "planner/physical/join_shape.h"
 #include "planner/physical/path_search.h"
 
@@ -20,9 +21,18 @@ class JoinInputs {
     /// Returns the longest prefix of the goal's order that can be expressed over the columns of `side`.
     SortOrder order_of(std::size_t side) const;
 
+    bool allows(Hint::Method method, std::size_t outer = 0) const {
+        return (methods & method) != 0 && outer_side.value_or(outer) == outer;
+    }
+
     const LogicalJoin& op;
     const PathGoal& goal;
     PathSearch& search;
+    /// The methods that the join's hint allows, or without one the settings enable_*.
+    unsigned methods = 0;
+    bool has_method_hint = false;
+    std::optional<std::size_t> outer_side;  ///< set by a Leading hint
+    std::optional<bool> memoizes;           ///< set by a Memoize or NoMemoize hint
     std::array<std::set<ColumnId>, 2> columns;
     /// The parent's conditions that each side applies. `kept` holds the others, which need a filter above the join.
     std::array<ConditionList, 2> conditions;

@@ -24,6 +24,22 @@ OrderKey with_fixed_values(const OrderKey& key, const LogicalOp& input, PathSear
     return reads_any_of(*below.expr, output_column_set(input.child())) ? key : below;
 }
 
+void apply_join_hints(const PlanHints& hints, JoinInputs& join) {
+    const RelationNames left = relation_names(join.op.child(0)),
+                        right = relation_names(join.op.child(1)), both = united(left, right);
+    if (both == left || both == right) return;
+    if (const Hint* hint = hints.find(Hint::Kind::kJoin, both)) {
+        join.methods = hint->methods;
+        join.has_method_hint = true;
+    }
+    if (const Hint* hint = hints.find(Hint::Kind::kMemoize, both))
+        join.memoizes = hint->allows(Hint::kMemoize);
+    if (const JoinTree* order = hints.find_order(both); order && order->is_directed) {
+        if (order->sides[0].relations == left) join.outer_side = 0;
+        if (order->sides[0].relations == right) join.outer_side = 1;
+    }
+}
+
 }  // namespace
 
 JoinInputs::JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& search)
@@ -31,6 +47,10 @@ JoinInputs::JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& 
       goal(goal),
       search(search),
       columns{output_column_set(op.child(0)), output_column_set(op.child(1))} {
+    methods = (search.methods.nested_loop ? Hint::kNestLoop : 0U) |
+              (search.methods.hash_join ? Hint::kHashJoin : 0U) |
+              (search.methods.merge_join ? Hint::kMergeJoin : 0U);
+    if (const PlanHints* hints = search.estimator.hints()) apply_join_hints(*hints, *this);
     ConditionList applied;
     for (const Expr* condition : goal.conditions) {
         const std::size_t side = reads_any_of(*condition, columns[1]);
@@ -76,9 +96,11 @@ PathSet join_paths(const LogicalJoin& op, const PathGoal& goal, PathSearch& sear
     const JoinInputs join(op, goal, search);
     const bool can_loop = op.join != JoinKind::kRight && op.join != JoinKind::kFull;
     PathSet set(goal);
-    if (!op.lateral && (!join.equalities.empty() || join.spatial || !can_loop))
+    // A hash join without keys compares all pairs.
+    const bool is_demanded = join.has_method_hint && join.methods == Hint::kHashJoin;
+    if (!op.lateral && (!join.equalities.empty() || join.spatial || !can_loop || is_demanded))
         offer_hash_join(join, set);
-    if (!op.lateral && can_loop && search.methods.merge_join) offer_merge_joins(join, set);
+    if (!op.lateral && can_loop && join.allows(Hint::kMergeJoin)) offer_merge_joins(join, set);
     if (op.join != JoinKind::kFull) offer_nested_loops(join, set);
     return filtered_paths(std::move(set), join.kept, goal, search);
 }

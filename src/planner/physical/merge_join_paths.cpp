@@ -1,6 +1,7 @@
 #include "planner/logical/filtered_scan.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/join_inputs.h"
+#include "planner/physical/operator_paths.h"
 #include "planner/physical/partition.h"
 
 namespace aerolith {
@@ -69,10 +70,15 @@ void offer_merge_joins(const JoinInputs& join, PathSet& set) {
         // An inner join returns no NULL key, wherever it would sort.
         const bool is_wanted =
             !wanted.empty() && !wanted[0].descending && same_expr(*wanted[0].expr, *equi.left);
-        if (!spills && !is_wanted && join.search.methods.hash_join) continue;
+        if (!spills && !is_wanted && join.allows(Hint::kHashJoin)) continue;
         const PlanPath* left = join.paths(0, {{equi.left}}).cheapest(1, 1);
         const PlanPath* right = join.paths(1, {{equi.right}}).cheapest(1, 1);
-        if (!left || !right || !right->has_open_range || right->remote_scans > 0) continue;
+        const bool is_demanded = join.has_method_hint && join.methods == Hint::kMergeJoin;
+        if (!left && is_demanded)
+            left = sorted_paths(join.op.child(0), {{{equi.left}}, join.conditions[0]}, join.search)
+                       .cheapest();
+        if (!left || !right || !right->has_open_range || (right->remote_scans > 0 && !is_demanded))
+            continue;
 
         const double input_rows = left->rows + right->rows;
         PathProperties path = left->plus(kMergeStartupCost + right->total_cost +

@@ -64,6 +64,7 @@ struct InnerSide {
     bool has_sorted_keys = false;
     /// Computes the side once, for a hash join; null if the loop cannot switch to one.
     const PlanPath* whole = nullptr;
+    std::optional<bool> memoizes = {};  ///< see JoinInputs
 
     double fraction() const { return ends_at_first_match(kind) ? 1 / path->rows : 1; }
 };
@@ -72,9 +73,10 @@ struct InnerSide {
 bool should_memoize(const InnerSide& inner, const std::vector<Correlation>& correlations,
                     const PhysicalNode& outer, const PathSearch& search) {
     constexpr double kMinOuterRows = 16, kMinRowsPerKey = 2;
-    if (correlations.empty() || outer.rows < kMinOuterRows || ends_at_first_match(inner.kind) ||
-        inner.path->remote_scans > 0 || !is_repeatable(*inner.op))
+    if (correlations.empty() || ends_at_first_match(inner.kind) || !is_repeatable(*inner.op))
         return false;
+    if (inner.memoizes) return *inner.memoizes;
+    if (outer.rows < kMinOuterRows || inner.path->remote_scans > 0) return false;
     double keys = 1;
     for (const Correlation& correlation : correlations) {
         const std::uint32_t slot = correlation.outer->column();
@@ -171,6 +173,7 @@ class LoopFinder {
           inner_{&join.op.child(inner_side_), nullptr, kind},
           order_(join.order_of(outer_side)),
           outers_(join.paths(outer_side, order_, join.goal.stops_early)) {
+        inner_.memoizes = join.memoizes;
         if (join.op.join == JoinKind::kSemi && outer_side == 1)
             for (const EquiCondition& equi : join.equalities)
                 inner_.distinct_keys.push_back(equi.right);
@@ -218,7 +221,8 @@ class LoopFinder {
         if (!inner.path->is_parameterized ||
             (!is_scan && inner.path->total_cost > whole * kMaxComplexInnerShare))
             return false;
-        if (!join_.equalities.empty() && inner.distinct_keys.empty() && search_.methods.hash_join &&
+        if (!join_.equalities.empty() && inner.distinct_keys.empty() &&
+            (join_.methods & Hint::kHashJoin) &&
             inner.pushed.size() == join_.op.conditions.size() &&
             !has_sort(join_.op.child(1 - inner_side_)))
             inner.whole = &join_.cheapest(inner_side_);
@@ -313,10 +317,14 @@ void offer_nested_loops(const JoinInputs& join, PathSet& set) {
         return offer_batched_function(join, set);
     if (op.lateral) return LoopFinder(join, 0, op.join, set).offer_lateral();
 
-    const PlanMethods& methods = join.search.methods;
     const bool has_rival = set.cheapest() != nullptr;
-    if (has_rival && !methods.nested_loop) return;
+    if (has_rival && !(join.methods & Hint::kNestLoop)) return;
+    // The sides of a semi join can be swapped if the right side is deduplicated on the join keys.
+    const bool is_reversible =
+        op.join == JoinKind::kInner || (op.join == JoinKind::kSemi && !op.conditions.empty() &&
+                                        join.equalities.size() == op.conditions.size());
     const auto offer_from = [&](std::size_t outer_side, JoinKind kind) {
+        if (is_reversible && join.outer_side.value_or(outer_side) != outer_side) return;
         // No loop costs less than its outer side.
         if (const PlanPath* best = set.cheapest();
             best && !join.goal.stops_early &&
@@ -325,16 +333,14 @@ void offer_nested_loops(const JoinInputs& join, PathSet& set) {
         LoopFinder finder(join, outer_side, kind, set);
         const bool has_index = finder.offer_parameterized();
         const bool is_needed =
-            outer_side == 0 && (!has_rival || (!methods.hash_join && !has_index));
+            (outer_side == 0 || join.outer_side == 1 || (join.has_method_hint && !is_reversible)) &&
+            (!has_rival || (!join.allows(Hint::kHashJoin) && !has_index));
         if (is_needed || (join.goal.stops_early && !join.goal.order.empty()))
             finder.offer_materialized(!is_needed);
     };
     if (op.join == JoinKind::kRight) return offer_from(1, JoinKind::kLeft);
     offer_from(0, op.join);
-    // The sides of a semi join can be swapped if the right side is deduplicated on the join keys.
-    const bool is_reversible_semi = op.join == JoinKind::kSemi && !op.conditions.empty() &&
-                                    join.equalities.size() == op.conditions.size();
-    if (op.join == JoinKind::kInner || is_reversible_semi) offer_from(1, JoinKind::kInner);
+    if (is_reversible) offer_from(1, JoinKind::kInner);
 }
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "planner/hints/plan_hints.h"
 #include "planner/logical/operator_order.h"
 #include "planner/physical/division.h"
 #include "planner/physical/parallel_safety.h"
@@ -53,7 +54,9 @@ Parallelism divide(PhysicalNode& pipeline, const Exchange& exchange, const Physi
     const Parallelism division = best_parallelism(exchange, fragment, settings);
     if (!division.any()) unpartition_joins(pipeline);
     const double gain = push_down_source(pipeline, settings);
-    if (gain == 0 || division.nodes > 0 || division.is_pushed_down) return division;
+    if (gain == 0 || division.nodes > 0 || division.is_pushed_down ||
+        (settings.hints && settings.hints->has(Hint::Kind::kParallel)))
+        return division;
     // Local threads would fetch whole rows.
     if (gain <= pipeline.cost - parallel_cost(exchange, division, settings)) return division;
     unpartition_joins(pipeline);

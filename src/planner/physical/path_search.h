@@ -22,6 +22,8 @@ struct PlanMethods {
     EvalContext& eval;  ///< reads further settings on demand, which only large plans need
     /// True if the statement reads a security barrier view or a table with row-level security
     bool hides_rows = false;
+    std::vector<RelationPtr> partitioned_tables =
+        {};  ///< of the statement, whose indexes hints can name
 
     /// Reads a setting such as enable_memoize, which few statements need.
     bool is_enabled(std::string_view setting) const;

@@ -90,6 +90,11 @@ struct PhysicalPlan {
     CursorRewind rewind = CursorRewind::kNone;  // for a cursor with neither SCROLL nor NO SCROLL
     bool in_turn = false;     // rows are processed one at a time; see needs_row_at_a_time()
     std::vector<Oid> tables;  // the tables that the plan uses
+    std::vector<RelationPtr> partitioned_tables;
+    /// The subqueries in the expressions of all nodes, except those of fallback plans.
+    std::vector<std::shared_ptr<const PhysicalSubquery>> subqueries;
+    bool hides_rows = false;  // see RuleContext
+    std::uint64_t id = 0;     // see plan_id()
     std::vector<ColdWrite> cold_writes;
     SnapshotUse snapshot_use;
     /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and

@@ -15,18 +15,28 @@ std::string summarize_plan(const PhysicalPlan& plan) {
         if (nodes.size() <= kMaxNodes) return std::nullopt;
         throw StatementFailure{Error(SqlState::kStatementTooComplex, "the plan is too large")};
     };
-    bool threw = false;
-    const Result<std::string> text = guarded(threw, [&]() -> Result<std::string> {
-        // A failure disarms the meter, so the statement's own must not be used. Without any meter, the types that are
-        // printed would never be freed.
-        std::optional<StatementMeter> meter;
-        std::optional<StatementMeter::Scope> scope;
-        if (const StatementMeter* running = StatementMeter::running())
-            scope.emplace(meter.emplace(running->use()));
-        return fmt::to_string(
-            fmt::join(format_plan(explain_plan(plan, false, count, summarize_expr), {}), "\n"));
+    std::string text;
+    describe_safely([&] {
+        const auto lines = format_plan(explain_plan(plan, false, count, summarize_expr), {});
+        text = clip_text(fmt::to_string(fmt::join(lines, "\n")), kMaxBytes);
     });
-    return text.ok() ? std::string(clip_text(*text, kMaxBytes)) : std::string();
+    return text;
+}
+
+bool describe_safely(const std::function<void()>& describe) {
+    bool threw = false;
+    return guarded(threw,
+                   [&]() -> Status {
+                       // A failure disarms the meter, so the statement's own must not be used. Without any meter, the types that are
+                       // printed would never be freed.
+                       std::optional<StatementMeter> meter;
+                       std::optional<StatementMeter::Scope> scope;
+                       if (const StatementMeter* running = StatementMeter::running())
+                           scope.emplace(meter.emplace(running->use()));
+                       describe();
+                       return {};
+                   })
+        .ok();
 }
 
 }  // namespace aerolith

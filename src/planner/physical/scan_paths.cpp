@@ -12,6 +12,7 @@
 #include "planner/physical/path.h"
 #include "planner/physical/remote_rows.h"
 #include "planner/physical/scan_costs.h"
+#include "planner/physical/scan_rules.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/prune_partitions.h"
 
@@ -133,10 +134,13 @@ struct ScanCandidates {
     const LogicalScan& op;
     ConditionList conditions;
     PathSearch& search;
+    const ScanRules rules{op, search};
     std::optional<OrderKey> first_key = {};  // of the wanted order, if the parent stops early
     std::vector<AccessPath> paths = {};
     double lookup_factor = 1;   // see match_factor(); for the last condition
     ConditionList masked = {};  // under row security: see mask_after_barrier()
+    std::optional<double> corrected =
+        {};  // the selectivity of all conditions, if a Rows hint changes it
 
     /// Hides from the indexes the conditions that must not select among hidden rows. TRUE takes their positions.
     void mask_after_barrier(std::size_t barrier_size) {
@@ -154,10 +158,13 @@ struct ScanCandidates {
             if (std::ranges::count(path.consumed, conditions.size() - 1) > 0)
                 path.selectivity = std::min(1.0, path.selectivity * lookup_factor);
         if (first_key) add_nearest_paths(op, searchable, *first_key, search.estimator, paths);
-        if (search.methods.index_scan) return;
-        std::erase_if(paths, [](const AccessPath& path) { return !path.search; });
-        std::ranges::move(access_paths(op, {}, search.estimator),
-                          std::inserter(paths, paths.begin()));
+        rules.add_substitutes(searchable, search.estimator, paths);
+        for (AccessPath& path : paths) {
+            const bool is_exact = path.consumed.size() + path.implied.size() == conditions.size() &&
+                                  path.rechecked.empty();
+            if (corrected && !path.unique_lookup && !path.consumed.empty())
+                path.selectivity = is_exact ? *corrected : std::max(path.selectivity, *corrected);
+        }
     }
 };
 
@@ -197,14 +204,6 @@ ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, bool
         return gate->is_non_null_constant() && gate->value().as<bool>();
     });
     return gates.empty() ? nullptr : conjunction(std::move(gates));
-}
-
-bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
-    if (path.search) return methods.bitmap_scan;
-    if (path.nearest_index) return methods.index_scan;
-    const bool reads_all = !path.index && path.range.equal.empty() && !path.range.low &&
-                           !path.range.high && !path.range.skips_first;
-    return reads_all ? methods.seq_scan : methods.index_scan;
 }
 
 /// Returns the fraction of an index range whose rows are fetched; see PhysicalScan::entry_filter.
@@ -363,6 +362,7 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     auto scan = std::make_unique<PhysicalScan>();
     scan->table = op.table;
     scan->alias = op.alias;
+    scan->repetition = op.repetition;
     scan->index = path.index;
     scan->nearest_index = path.nearest_index;
     scan->unique_lookup = path.unique_lookup;
@@ -413,14 +413,22 @@ PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const Pat
     if (goal.conditions.size() == 1)
         candidates->lookup_factor = match_factor(op, *goal.conditions[0], search.estimator);
     if (own.barrier_size) candidates->mask_after_barrier(*own.barrier_size);
-    candidates->find_paths();
-    const std::vector<AccessPath>& paths = candidates->paths;
-
     const double table_rows = search.estimator.table_rows(op);
     double selectivity =
         std::min(1.0, search.estimator.selectivity(conditions) * candidates->lookup_factor);
+    if (search.estimator.hints()) {
+        const double rows = std::max(1.0, table_rows * search.estimator.selectivity(own.all));
+        if (const double hinted = search.estimator.corrected_rows(op, rows); hinted != rows) {
+            selectivity =
+                goal.conditions.empty() ? hinted / table_rows : selectivity * hinted / rows;
+            candidates->corrected = std::min(1.0, selectivity);
+        }
+    }
+    candidates->find_paths();
+    const std::vector<AccessPath>& paths = candidates->paths;
     for (const AccessPath& path : paths)
-        selectivity = std::min(selectivity, path.unique_lookup ? 0 : path.selectivity);
+        if (path.unique_lookup || !candidates->corrected)
+            selectivity = std::min(selectivity, path.unique_lookup ? 0 : path.selectivity);
     const bool is_empty = is_contradictory(op, conditions, search.methods.eval);
     if (is_empty) selectivity = 0;
     // An inverted index saves testing the rows, and that test is no cheaper in a column segment.
@@ -432,8 +440,9 @@ PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const Pat
     for (std::size_t i = 0; i < paths.size(); ++i) {
         const AccessPath& path = paths[i];
         const ProvidedOrder order = provided_order(op, conditions, path, goal.order);
-        ScanChoice choice{i, order.reverse,
-                          search.methods.index_only_scan && is_covered(op, conditions, path)};
+        ScanChoice choice{
+            i, order.reverse,
+            candidates->rules.allows_index_only() && is_covered(op, conditions, path)};
         if (!choice.index_only && !is_remote && (order.sorted_keys > 0 || !path.consumed.empty()))
             choice.fetched_fraction = fetched_fraction(op, conditions, path, search.estimator);
         PathProperties properties{
@@ -456,7 +465,7 @@ PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const Pat
                 (properties.sorted_keys > 0 || (goal.order.empty() && !set.dominates(properties))))
                 add_search_for_first_row(*candidates, way, properties);
             if (is_empty) properties.startup_cost = properties.total_cost = 0;  // the gate skips it
-            if (!is_enabled(path, search.methods)) {
+            if (!candidates->rules.allows(path, way.reverse)) {
                 properties.startup_cost += kDisabledCost;
                 properties.total_cost += kDisabledCost;
             }

@@ -1,6 +1,8 @@
 #pragma once
 
 #include "planner/cost/estimate.h"
+#include "planner/hints/plan_hints.h"
+#include "planner/rules/join_pairs.h"
 
 namespace aerolith {
 
@@ -22,6 +24,18 @@ struct JoinGraph {
         return estimator.selectivities(all);
     }
 };
+
+/// Returns the relations that together have exactly the names `wanted`, or 0. `names` has those of each relation.
+inline JoinSet join_set_of(const RelationNames& wanted, const std::vector<RelationNames>& names) {
+    JoinSet set = 0;
+    RelationNames found;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        if (names[i].empty() || !std::ranges::includes(wanted, names[i])) continue;
+        set |= JoinSet{1} << i;
+        found = united(found, names[i]);
+    }
+    return found == wanted ? set : 0;
+}
 
 /// Orders the joins greedily: repeatedly joins the two subplans whose result has the fewest rows, leaving cross
 /// products for last. Works for any number of relations. Consumes `graph`.

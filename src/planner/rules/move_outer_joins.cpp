@@ -1,6 +1,6 @@
 #include "planner/logical/make.h"
 #include "planner/rules/condition_order.h"
-#include "planner/rules/join_pairs.h"
+#include "planner/rules/join_graph.h"
 #include "planner/rules/rule.h"
 
 /// Reorders left, semi and anti joins among themselves and with inner joins. Each keeps its right side, and needs on
@@ -43,9 +43,11 @@ class JoinMover {
     /// Returns the joins in a better order and consumes the old tree, or returns null and leaves it unchanged.
     LogicalPtr improved(const Estimator& estimator) {
         estimate(estimator);
+        if (estimator.hints()) add_hinted_sets(*estimator.hints());
         const Partial written = search(true), best = search(false);
-        if (!written.is_valid || best.cost * kMinGain > written.cost ||
-            written.cost - best.cost < kMinSavedRows)
+        if (!best.is_valid || (written.is_valid ? best.cost * kMinGain > written.cost ||
+                                                      written.cost - best.cost < kMinSavedRows
+                                                : hinted_.empty()))
             return nullptr;
         LogicalPtr joined = build(table_.size() - 1);
         return with_covered_conditions(std::move(joined), ~JoinSet{0});
@@ -118,6 +120,24 @@ class JoinMover {
         std::erase_if(edges_, [](JoinSet edge) { return std::popcount(edge) < 2; });
     }
 
+    void add_hinted_sets(const PlanHints& hints) {
+        std::vector<RelationNames> names;
+        for (const LogicalPtr* relation : relations_) names.push_back(relation_names(**relation));
+        const std::function<void(const JoinTree&)> add = [&](const JoinTree& tree) {
+            if (const JoinSet set = join_set_of(tree.relations, names); std::popcount(set) > 1)
+                hinted_.push_back(set);
+            std::ranges::for_each(tree.sides, add);
+        };
+        for (const Hint& hint : hints.all) add(hint.order);
+    }
+
+    /// Returns whether joining `set` rules out a join of a Leading hint.
+    bool crosses_hint(JoinSet set) const {
+        return std::ranges::any_of(hinted_, [&](JoinSet hinted) {
+            return (set & hinted) && (set & ~hinted) && (hinted & ~set);
+        });
+    }
+
     double rows_of(JoinSet set) const {
         double rows = 1;
         for (std::size_t i = 0; i < factors_.size(); ++i) rows *= set >> i & 1 ? factors_[i] : 1;
@@ -136,7 +156,7 @@ class JoinMover {
         const auto consider = [&](JoinSet left, JoinSet right) {
             const Partial &a = table_[left], &b = table_[right];
             const Directed* directed = directed_to(right);
-            if (!a.is_valid || !b.is_valid || directed_to(left) ||
+            if (!a.is_valid || !b.is_valid || directed_to(left) || crosses_hint(left | right) ||
                 (directed &&
                  (as_written ? left != directed->written_left : (directed->needs & ~left) != 0)))
                 return;
@@ -183,7 +203,8 @@ class JoinMover {
     std::vector<Directed> directed_;
     std::vector<double> factors_;  // by relation: its rows, or the factor of its directed join
     std::vector<JoinSet> edges_;
-    std::vector<Partial> table_;  // by set
+    std::vector<JoinSet> hinted_;  // the joins of Leading hints
+    std::vector<Partial> table_;   // by set
 };
 
 void move_joins(LogicalPtr& op, const LogicalOp& root, RuleContext& context,

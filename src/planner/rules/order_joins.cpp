@@ -1,5 +1,6 @@
 #include <bit>
 
+#include "planner/hints/plan_hints.h"
 #include "planner/logical/make.h"
 #include "planner/rules/join_graph.h"
 #include "planner/rules/join_pairs.h"
@@ -44,6 +45,7 @@ class JoinOrder {
             for (std::size_t relation : condition.relations) needs |= JoinSet{1} << relation;
             condition_sets_.push_back(needs);
         }
+        if (estimator.hints()) add_corrections(*estimator.hints());
     }
 
     /// Returns null if the relations are not connected and too many to consider cross products.
@@ -60,6 +62,22 @@ class JoinOrder {
     }
 
   private:
+    /// The correction of a join also changes the joins that include it.
+    void add_corrections(const PlanHints& hints) {
+        std::vector<RelationNames> names;
+        for (const LogicalPtr& relation : graph_.relations)
+            names.push_back(relation_names(*relation));
+        std::multimap<int, std::pair<JoinSet, Hint::Rows>> by_size;
+        for (const Hint& hint : hints.all)
+            if (const JoinSet set =
+                    hint.kind == Hint::Kind::kRows ? join_set_of(hint.relations, names) : 0;
+                std::popcount(set) > 1)
+                by_size.insert({std::popcount(set), {set, hint.rows}});
+        for (const auto& [size, correction] : by_size) {
+            const double rows = rows_of(correction.first);
+            corrections_.emplace_back(correction.first, correction.second.of(rows) / rows);
+        }
+    }
     double rows_of(JoinSet set) const {
         double rows = 1;
         for (std::size_t i = 0; i < base_rows_.size(); ++i) {
@@ -69,6 +87,9 @@ class JoinOrder {
             JoinSet needs = condition_sets_[i];
             if (std::popcount(needs) >= 2 && (needs & set) == needs) rows *= selectivity_[i];
         }
+        rows = std::max(1.0, rows);
+        for (const auto& [corrected, factor] : corrections_)
+            rows *= (corrected & ~set) == 0 ? factor : 1;
         return std::max(1.0, rows);
     }
     /// If cross products are allowed, every pair of relations is an edge.
@@ -113,8 +134,39 @@ class JoinOrder {
     JoinGraph& graph_;
     std::vector<double> selectivity_, base_rows_;
     std::vector<JoinSet> condition_sets_;  // relations each condition reads
-    std::vector<Partial> table_;           // by set
+    std::vector<std::pair<JoinSet, double>> corrections_;
+    std::vector<Partial> table_;  // by set
 };
+
+/// Replaces relations of the graph by the joins that `tree` prescribes, as far as the graph has them. Returns the position
+/// of the relation that stands for the whole tree, if there is one.
+std::optional<std::size_t> join_as_hinted(const JoinTree& tree, JoinGraph& graph,
+                                          const Estimator& estimator) {
+    for (std::size_t i = 0; i < graph.relations.size(); ++i)
+        if (graph.relations[i] && relation_names(*graph.relations[i]) == tree.relations) return i;
+    if (tree.sides.empty()) return std::nullopt;
+    const auto outer = join_as_hinted(tree.sides[0], graph, estimator),
+               inner = join_as_hinted(tree.sides[1], graph, estimator);
+    if (!outer || !inner) return std::nullopt;
+    LogicalPtr left = std::move(graph.relations[*outer]),
+               right = std::move(graph.relations[*inner]);
+    if (!tree.is_directed && estimator.rows(*left) < estimator.rows(*right)) std::swap(left, right);
+    auto join = make_above<LogicalJoin>(std::move(left), std::move(right));
+    const std::set<ColumnId> sides[] = {output_column_set(join->child(0)),
+                                        output_column_set(join->child(1))};
+    std::set<ColumnId> others;
+    for (const LogicalPtr& relation : graph.relations)
+        if (relation) others.merge(output_column_set(*relation));
+    std::erase_if(graph.conditions, [&](JoinGraph::Condition& condition) {
+        if (reads_any_of(*condition.expr, others) || !reads_any_of(*condition.expr, sides[0]) ||
+            !reads_any_of(*condition.expr, sides[1]))
+            return false;
+        join->conditions.push_back(std::move(condition.expr));
+        return true;
+    });
+    graph.relations[*outer] = std::move(join);
+    return outer;
+}
 
 void reorder(LogicalPtr& op, const Estimator& estimator) {
     if (!is_reorderable(*op)) {
@@ -124,6 +176,11 @@ void reorder(LogicalPtr& op, const Estimator& estimator) {
     JoinGraph graph;
     flatten(std::move(op), graph);
     for (LogicalPtr& relation : graph.relations) reorder(relation, estimator);
+    if (const PlanHints* hints = estimator.hints()) {
+        for (auto hint = hints->all.rbegin(); hint != hints->all.rend(); ++hint)
+            if (hint->kind == Hint::Kind::kLeading) join_as_hinted(hint->order, graph, estimator);
+        std::erase(graph.relations, nullptr);
+    }
     std::map<ColumnId, std::size_t> owner;
     for (std::size_t i = 0; i < graph.relations.size(); ++i) {
         for (ColumnId id : output_columns(*graph.relations[i])) owner[id] = i;
@@ -143,7 +200,10 @@ void reorder(LogicalPtr& op, const Estimator& estimator) {
         attached.push_back(std::move(condition));
     }
     graph.conditions = std::move(attached);
-    if (graph.relations.size() <= kExhaustive) op = JoinOrder(graph, estimator).best();
+    if (graph.relations.size() == 1)
+        op = std::move(graph.relations[0]);
+    else if (graph.relations.size() <= kExhaustive)
+        op = JoinOrder(graph, estimator).best();
     if (!op) op = join_greedily(graph, estimator);
     if (!unattached.empty()) op = filter_above(std::move(op), std::move(unattached));
 }

@@ -13,6 +13,7 @@
 #include "planner/choose_partitions.h"
 #include "planner/logical/parameters.h"
 #include "runtime/pacing.h"
+#include "session/run/statement_hints.h"
 #include "session/run/view_plan.h"
 #include "session/state/concealment.h"
 #include "session/state/session_context.h"
@@ -300,6 +301,12 @@ PreparedPtr StatementPlanner::plan_for_values(Prepared& prepared,
     return narrow;
 }
 
+Status StatementPlanner::plan_with_assumed_indexes(Prepared& prepared) {
+    if (!assume_) return {};
+    prepared.is_only_explained = true;
+    return plan(prepared);
+}
+
 Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     const SessionEval::Away away = session_.away();
     pace_new_work(session_.workers());
@@ -321,6 +328,7 @@ Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     environment.is_for_cursor = prepared.is_for_cursor;
     environment.as_of_mode = prepared.as_of_mode;
     environment.literals = literals;
+    if (prepared.is_only_explained) environment.with_assumed_indexes = assume_;
     PartitionChoice partitions{.is_first_pass = prepared.arrivals.empty(),
                                .arrivals = prepared.arrivals};
     environment.partitions = &partitions;
@@ -362,10 +370,16 @@ Status StatementPlanner::plan(Prepared& prepared, LiteralParameters* literals) {
     if (!prepared.known_values.empty()) substitute_parameters(*bound.plan, prepared.known_values);
     const bool may_use_view =
         allowed.ok() && has_view_candidate(prepared, *bound.plan, session_.catalog());
+    const std::shared_ptr<PlanHints> hints =
+        allowed.ok() ? find_hints(prepared, session_) : nullptr;
+    const ScopedValue<const PlanHints*> hinted(session_.eval().planning_hints, hints.get());
     // Planning evaluates immutable functions, so a statement that is denied is not planned.
     prepared.plan = allowed.ok()
-                        ? plan_statement(bound, session_.eval())
+                        ? plan_statement(bound, session_.eval(), hints.get())
                         : plan_query(std::make_unique<LogicalEmpty>(), {}, session_.eval());
+    if (hints) hints->reports_unusable = false;  // again for each custom plan
+    prepared.hints = hints;
+    prepared.runs_since_planning = 0;
     prepared.denial.reset();
     if (!allowed.ok()) prepared.denial = allowed.take_error();
     prepared.arrival_plans.clear();

@@ -39,6 +39,12 @@ class StatementPlanner {
 
     /// Binds and plans the statement for the current catalog, search path and role.
     Status plan(Prepared& prepared, LiteralParameters* literals = nullptr);
+    /// Sets BindEnvironment::with_assumed_indexes for plan_with_assumed_indexes(). May be empty.
+    void assume_indexes(std::function<RelationPtr(const RelationPtr&)> assume) {
+        assume_ = std::move(assume);
+    }
+    /// Plans the statement again if indexes are assumed. It can then only be explained.
+    Status plan_with_assumed_indexes(Prepared& prepared);
     /// Returns a copy of the statement whose plan has only the table partitions that the parameter values `values`
     /// need, or null if that would save nothing.
     PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values);
@@ -62,6 +68,7 @@ class StatementPlanner {
     SessionStatistics& statistics_;
     const Concealment& concealment_;
     std::map<std::string, PreparedPtr, std::less<>> generated_;
+    std::function<RelationPtr(const RelationPtr&)> assume_;
 };
 
 /// Returns the result columns of a CALL, which are the output parameters of the procedure.

@@ -61,6 +61,7 @@ Result<bool> run_provisionally(ExecContext& context, PushTarget& target,
     WorkerState fresh;
     fresh.correlations.resize(context.worker.correlations.size());
     fresh.statistics = context.worker.statistics;
+    fresh.only_counts_rows = context.worker.only_counts_rows;
     if (fresh.statistics) fresh.statistics->clear();
     context.worker = std::move(fresh);
     return false;

@@ -13,6 +13,7 @@
 #include "runtime/fiber.h"
 #include "session/run/local_reads.h"
 #include "session/run/provisional_run.h"
+#include "session/run/statement_hints.h"
 #include "session/run/statement_runner.h"
 #include "session/run/view_plan.h"
 #include "session/state/concealment.h"
@@ -324,8 +325,12 @@ Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
 void StatementRun::choose_plan(std::span<const Value> values) {
     // A statement that runs within this one may replace the plan of `prepared_`.
     plan_ = view_plan_ ? view_plan_->plan : prepared_->plan;
-    if (const std::shared_ptr<CustomPlans> plans = prepared_->custom_plans; plans && !view_plan_)
-        plan_ = plans->choose(plan_, values, session_.eval());
+    if (const std::shared_ptr<CustomPlans> plans = prepared_->custom_plans; plans && !view_plan_) {
+        const std::shared_ptr<const PlanHints> hints = prepared_->hints;
+        const ScopedValue hinted(session_.eval().planning_hints, hints.get());
+        plan_ = plans->choose(plan_, values, session_.eval(), hints.get());
+    }
+    ++prepared_->runs_since_planning;
     ++(plan_ == prepared_->plan ? prepared_->generic_runs : prepared_->custom_runs);
 }
 
@@ -387,11 +392,25 @@ Status StatementRun::run_with_restart(PushTarget& target) {
     return run_once(target);
 }
 
+Status StatementRun::run_counting_rows(PushTarget& target) {
+    // The statement of a cursor may no longer exist.
+    if (start_ == Start::kLater || !wants_row_counts(*prepared_, *plan_, session_))
+        return run_with_restart(target);
+    PlanStatistics counts;
+    WorkerState& worker = context_->worker;
+    const ScopedValue only_counts(worker.only_counts_rows, !worker.statistics);
+    const ScopedValue counted(worker.statistics, worker.statistics ? worker.statistics : &counts);
+    TRY(run_with_restart(target));
+    if ((*worker.statistics)[plan_->root.get()].loops == 1)  // more after a restart
+        report_row_counts(*prepared_, *plan_, *context_, start_ == Start::kAtOnce, session_);
+    return {};
+}
+
 Status StatementRun::run(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(session_.frame().snapshot,
                                                          context_->snapshot);
     const auto execute = [&]() -> Status {
-        TRY(run_with_restart(target));
+        TRY(run_counting_rows(target));
         TRY(process_statement_events(*context_));
         StorageMeter* meter = context_->transaction.session().storage_meter;
         return meter && meter->is_active

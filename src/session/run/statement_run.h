@@ -94,6 +94,8 @@ class StatementRun {
     Status run_once(PushTarget& target);
     /// Runs the operators, and again if a provisional snapshot turns out to be outdated.
     Status run_with_restart(PushTarget& target);
+    /// Calls run_with_restart(), and in some runs reports the rows of each operator to the planner.
+    Status run_counting_rows(PushTarget& target);
     /// Returns the snapshot to read. If it is a historical one (AS OF SYSTEM TIME), plans the statement for the catalog
     /// of that time.
     Result<Snapshot> prepare_snapshot(const std::vector<Value>& parameters);

@@ -18,28 +18,42 @@
 
 namespace aerolith {
 
-/// Times a statement inside a function, if pg_stat_statements.track is all.
+/// Times a statement inside a function: each run if pg_stat_statements.track is all, and otherwise a sample for the
+/// history of plans.
 class StatementRunner::NestedStatement {
   public:
     NestedStatement(const Prepared& statement, StatementRunner& runner)
-        : statement_(statement), statistics_(runner.statistics_) {
+        : statement_(statement),
+          statistics_(runner.statistics_),
+          counts_all_(runner.session_.settings().hot().counts_nested_statements) {
+        constexpr std::uint64_t kPeriod = 17;  // a prime, because loops have periods of their own
+        const std::uint64_t runs = statement.runs_since_planning;
+        const bool scans = statement.plan && statement.plan->id != 0;
+        if (scans) weight_ = counts_all_ || runs < kPeriod ? 1 : runs % kPeriod == 0 ? kPeriod : 0;
         // Dynamic SQL can quote a masked value.
-        if (runner.session_.settings().hot().counts_nested_statements &&
-            !runner.concealment_.is_silent())
+        if ((counts_all_ || weight_ > 0) && !runner.concealment_.is_silent())
             begin_ = system_clock().monotonic_nanos();
     }
 
     /// Records that the statement has succeeded. The statements of a BEGIN ATOMIC body have no text.
-    void record(std::uint64_t rows) const {
+    void record(std::uint64_t rows, const PhysicalPlan* plan = nullptr) const {
         if (!begin_ || !statement_.raw || statement_.text.empty()) return;
-        statistics_.end_statement(
-            *statement_.raw, statement_.text,
-            {system_clock().monotonic_nanos() - *begin_, static_cast<std::int64_t>(rows), true});
+        const StatementTable::Run run{.nanos = system_clock().monotonic_nanos() - *begin_,
+                                      .rows = static_cast<std::int64_t>(rows),
+                                      .is_nested = true,
+                                      .plan = plan};
+        if (counts_all_)
+            statistics_.end_statement(*statement_.raw, statement_.text, run);
+        else if (plan)
+            statistics_.count_plan(*statement_.raw, statement_.text, run,
+                                   static_cast<double>(weight_));
     }
 
   private:
     const Prepared& statement_;
     SessionStatistics& statistics_;
+    const bool counts_all_;
+    std::uint64_t weight_ = 0;
     std::optional<std::int64_t> begin_;
 };
 
@@ -124,7 +138,7 @@ Result<std::uint64_t> StatementRunner::run_embedded(Prepared& statement,
     TRY(run.run(counted));
     const std::uint64_t count =
         prepared.kind == ast::StatementKind::kSelect ? returned : context->statement.rows_affected;
-    counter.record(count);
+    counter.record(count, run.plan().get());
     return count;
 }
 

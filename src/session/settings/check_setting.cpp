@@ -39,11 +39,27 @@ Status check_format_locale(const SettingSpec& spec, std::string_view value) {
 
 }  // namespace
 
+bool is_planner_setting(const SettingSpec& spec) {
+    constexpr std::string_view kOthers[] = {"aerolith.disabled_rules",
+                                            "aerolith.distributed_setup_cost",
+                                            "aerolith.distributed_tuple_cost",
+                                            "aerolith.enable_distributed",
+                                            "aerolith.min_distributed_scan_size",
+                                            "hash_mem_multiplier",
+                                            "max_parallel_workers",
+                                            "max_parallel_workers_per_gather",
+                                            "work_mem"};
+    return spec.category.starts_with("Query Tuning") || std::ranges::count(kOthers, spec.name) > 0;
+}
+
 Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "client_encoding")
         return find_encoding(value) ? Status() : invalid_setting(spec, value);
     if (spec.name == "default_with_oids" && value == "on")
         return Error(SqlState::kFeatureNotSupported, "tables declared WITH OIDS are not supported");
+    if (spec.name == "pg_hint_plan.enable_hint_table" && value == "on")
+        return not_supported("the hint table of pg_hint_plan")
+            .hint("Attach hints to a statement with aerolith.pin_hints().");
     if (spec.name == "restrict_nonsystem_relation_kind")
         return check_key_words(spec, value, {"view", "foreign-table"});
     if (spec.name == "createrole_self_grant")

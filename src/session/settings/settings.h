@@ -53,6 +53,8 @@ bool is_session_scoped(const SettingSpec& spec);
 bool is_restricted(const SettingSpec& spec);
 /// Returns false for the settings that SHOW ALL and pg_settings omit.
 bool is_listed(const SettingSpec& spec);
+/// Returns true for the settings that the planner reads.
+bool is_planner_setting(const SettingSpec& spec);
 /// Validates the value of a setting that has its own syntax or restrictions. Accepts any value for other settings.
 Status check_setting(const SettingSpec& spec, std::string_view value);
 

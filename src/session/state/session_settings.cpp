@@ -154,6 +154,7 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
         hot_.reads_without_leader = value == "local";
     }
     if (spec.name == "session_replication_role") hot_.enforces_foreign_keys = value != "replica";
+    if (spec.name == "aerolith.cardinality_feedback") hot_.uses_row_feedback = value == "on";
     if (spec.name == "aerolith.query_cache") hot_.caches_queries = value == "on";
     if (spec.name == "row_security") hot_.row_security = value == "on";
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";

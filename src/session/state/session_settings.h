@@ -31,6 +31,7 @@ struct HotSettings {
     bool enforces_foreign_keys = true;
     bool row_security = true;
     bool caches_queries = true;
+    bool uses_row_feedback = true;
     bool strings_have_escapes = false;
     bool counts_tables = true, counts_statements = true, counts_nested_statements = false;
     bool counts_plpgsql_calls = false, counts_sql_calls = false;  // track_functions

@@ -1,7 +1,10 @@
 #include "session/state/session_statistics.h"
 
 #include "common/tenant_registry.h"
+#include "planner/advice/index_requests.h"
+#include "planner/hints/plan_outline.h"
 #include "planner/physical/plan_summary.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 
@@ -37,6 +40,7 @@ void SessionStatistics::begin_statement(const StatementShape& shape) {
 void SessionStatistics::end_statement(const RawStatement& raw, std::string_view sql,
                                       StatementTable::Run run) {
     if (!settings_.hot().counts_statements || raw.shape.fingerprint == 0) return;
+    if (run.plan && is_query_kind(raw.kind)) count_plan(raw, sql, run);
     if (run.is_nested && !settings_.hot().counts_nested_statements) return;
     // EXECUTE is counted as a call of the prepared statement.
     using enum ast::StatementKind;
@@ -50,6 +54,28 @@ void SessionStatistics::end_statement(const RawStatement& raw, std::string_view 
     if (table.add(process_.role, process_.database, raw.shape, text, run))
         table.set_plan({process_.role, process_.database, raw.shape.fingerprint}, run.nanos,
                        summarize_plan(*run.plan));
+}
+
+void SessionStatistics::count_plan(const RawStatement& raw, std::string_view sql,
+                                   const StatementTable::Run& run, double weight) {
+    constexpr std::size_t kMaxOutlineBytes = 8192;
+    PlanTable& plans = process_.node.plans;
+    if (run.plan->id == 0 || !plans.is_enabled() || !settings_.hot().counts_statements ||
+        raw.shape.fingerprint == 0)
+        return;
+    const PlanKey key{process_.database, process_.role, raw.shape.fingerprint, run.plan->id};
+    const std::int64_t now = system_clock().wall_micros();
+    const auto nanos = static_cast<double>(run.nanos);
+    if (!plans.add(key, {weight, weight * static_cast<double>(run.rows), weight * nanos,
+                         weight * nanos * nanos, now, now}))
+        return;
+    describe_safely([&] {
+        const std::string hints = print_hints(plan_outline(*run.plan));
+        plans.describe(key, {raw.shape.normalize(sql.substr(static_cast<std::size_t>(raw.begin),
+                                                            static_cast<std::size_t>(raw.length))),
+                             hints.size() <= kMaxOutlineBytes ? hints : "",
+                             summarize_plan(*run.plan), encode_fields(index_requests(*run.plan))});
+    });
 }
 
 void SessionStatistics::end_request(std::int64_t nanos) {

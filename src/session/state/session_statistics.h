@@ -26,6 +26,9 @@ class SessionStatistics {
     void begin_statement(const StatementShape& shape);
     /// Records a successful statement in pg_stat_statements. `sql` is the text from which `raw` was parsed.
     void end_statement(const RawStatement& raw, std::string_view sql, StatementTable::Run run);
+    /// Records a successful execution in the history of plans, as `weight` executions. end_statement() calls this.
+    void count_plan(const RawStatement& raw, std::string_view sql, const StatementTable::Run& run,
+                    double weight = 1);
     /// Records the duration of a Query or Execute message, including its commit, whether or not it succeeded.
     void end_request(std::int64_t nanos);
     void count_error(const Diagnostic& error);

@@ -22,8 +22,9 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
     }
     if (cursors.portals().contains(statement.name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already exists", statement.name);
-    const RawStatement raw{{session.frame().utility->statement, statement.query},
-                           statement.query->kind};
+    const RawStatement raw{.statement = {session.frame().utility->statement, statement.query},
+                           .kind = statement.query->kind,
+                           .shape = {.hints = session.frame().utility->shape.hints}};
     const Embedding from = session.frame().embedding;
     const std::span<const Value> given = session.frame().parameters;
     auto portal = std::make_shared<Portal>();

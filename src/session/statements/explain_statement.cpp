@@ -94,22 +94,10 @@ ExplainedBuffers buffers_of(IoCounts& counts) {
 
 /// Returns the settings that affect planning and differ from their defaults.
 std::vector<std::pair<std::string, std::string>> planner_settings(SessionContext& session) {
-    constexpr std::string_view kOthers[] = {"aerolith.disabled_rules",
-                                            "aerolith.distributed_setup_cost",
-                                            "aerolith.distributed_tuple_cost",
-                                            "aerolith.enable_distributed",
-                                            "aerolith.min_distributed_scan_size",
-                                            "hash_mem_multiplier",
-                                            "max_parallel_workers",
-                                            "max_parallel_workers_per_gather",
-                                            "search_path",
-                                            "work_mem"};
     const Settings defaults;
     std::vector<std::pair<std::string, std::string>> changed;
     for (const SettingSpec& spec : all_settings()) {
-        if (!spec.category.starts_with("Query Tuning") &&
-            std::ranges::count(kOthers, spec.name) == 0)
-            continue;
+        if (!is_planner_setting(spec) && spec.name != "search_path") continue;
         if (std::string value = session.settings().show(spec); value != defaults.show(spec))
             changed.emplace_back(spec.name, std::move(value));
     }
@@ -164,7 +152,11 @@ class DiscardTarget final : public RowSink {
 using PlanLines = std::vector<std::string>;
 
 RawStatement nested_statement(const ast::Statement& inner, SessionContext& session) {
-    return {{session.frame().utility->statement, &inner}, inner.kind};
+    const RawStatement& outer = *session.frame().utility;
+    return {
+        .statement = {outer.statement, &inner},
+        .kind = inner.kind,
+        .shape = {.fingerprint = outer.shape.explained_fingerprint, .hints = outer.shape.hints}};
 }
 
 Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest request,
@@ -184,6 +176,8 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
         prepared = TRY(from.names ? runner.planner().prepare_embedded(raw, "", *from.names)
                                   : runner.planner().prepare(raw, "", types_of(parameters),
                                                              request.generic_plan));
+        if (!request.analyze && prepared->is_query)
+            TRY(runner.planner().plan_with_assumed_indexes(*prepared));
     }
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();

@@ -35,6 +35,7 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
     for (const ast::TypeName* type : statement.argument_types)
         types.push_back(TRY(binder.bind_type_name(*type)).oid);
     std::vector<RawStatement> parsed = TRY(Parser().parse(statement.query_text));
+    parsed.front().shape.hints = session.frame().utility->shape.hints;
     PreparedPtr prepared =
         TRY(runner.planner().prepare(parsed.front(), statement.query_text, std::move(types), true));
     // Like any other statement, PREPARE locks its tables against DDL until the block ends.

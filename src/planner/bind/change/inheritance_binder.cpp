@@ -265,7 +265,7 @@ Status InheritanceBinder::note_bound(LogicalScan& scan) {
 Status InheritanceBinder::move_scan(LogicalScan& scan, const RelationPtr& child) {
     Scope unused;
     const LogicalPtr own = scan_table(context_, child, scan.alias, unused);
-    scan.table = child;
+    scan.table = unused.tables.front().scan->table;
     scan.statistics = unused.tables.front().scan->statistics;
     scan.stored_bytes = unused.tables.front().scan->stored_bytes;
     scan.segment_bytes = unused.tables.front().scan->segment_bytes;

@@ -60,6 +60,7 @@ class BindContext {
     /// text.
     bool names_internal_functions = false;
     bool reads_transition_table = false;
+    std::map<std::string, std::uint32_t, std::less<>> alias_uses;  // see LogicalScan::repetition
     // Applies the rewrite rules of the data-modifying statement being bound
     RuleBinder* rules = nullptr;
 

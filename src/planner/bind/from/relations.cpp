@@ -184,12 +184,20 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
     return scan;
 }
 
+/// The partitions of a table share its alias.
+void number_scans(LogicalOp& op, std::string_view alias, std::uint32_t repetition) {
+    if (op.kind == LogicalKind::kScan && op.as<LogicalScan>().alias == alias)
+        op.as<LogicalScan>().repetition = repetition;
+    for (const LogicalPtr& child : op.children) number_scans(*child, alias, repetition);
+}
+
 }  // namespace
 
 LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::string_view alias,
                       Scope& scope) {
     auto scan = std::make_unique<LogicalScan>();
-    scan->table = table;
+    const auto& assume = context.environment.with_assumed_indexes;
+    scan->table = assume ? assume(table) : table;
     scan->alias = alias;
     // The statistics of a partitioned table describe its partitions, not its own (empty) storage.
     if (!table->partition_key)
@@ -256,6 +264,8 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
     LogicalPtr plan =
         TRY(system ? scan_system_table(context, *system, alias, scope)
                    : scan_relation(context, relation, ref, alias, relation->oid == target, scope));
+    if (const std::uint32_t earlier = context.alias_uses[std::string(alias)]++)
+        number_scans(*plan, alias, earlier);
     if (system) scope.tables.back().is_view = !system->view_sql.empty();
     if (system && ref.alias.name.empty()) scope.tables.back().schema = system->schema;
     TRY(name_last_table(context, relation.get(), ref, scope));
