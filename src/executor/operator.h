@@ -17,6 +17,9 @@ class PushTarget {
     /// Returns a lower bound, at least 1, on the number of further rows that the target will consume if they exist. The
     /// producer may process that many rows in one batch without doing unneeded work.
     virtual std::uint64_t wanted() const { return 1; }
+    /// Offers the next `rows` rows without their values, which may be costly to read. Returns how many of them, from
+    /// the first on, the target has consumed that way, as OFFSET does. The producer pushes the others.
+    virtual std::size_t skip(std::size_t /*rows*/) { return 0; }
 };
 
 /// A target that consumes all rows.
@@ -60,6 +63,23 @@ class TransformTarget final : public PushTarget {
   private:
     const Parent& parent_;
     Push push_;
+};
+
+/// Like TransformTarget, for a function that passes on exactly one row for each row. `Skip` is called like
+/// PushTarget::skip().
+template <class Push, class Skip>
+class RowForRowTarget final : public PushTarget {
+  public:
+    RowForRowTarget(const PushTarget& parent, Push push, Skip skip)
+        : parent_(parent), push_(std::move(push)), skip_(std::move(skip)) {}
+    Result<bool> push(Chunk& chunk) override { return push_(chunk); }
+    std::uint64_t wanted() const override { return parent_.wanted(); }
+    std::size_t skip(std::size_t rows) override { return skip_(rows); }
+
+  private:
+    const PushTarget& parent_;
+    Push push_;
+    Skip skip_;
 };
 
 /// A target that passes all rows to `Status take(Chunk&)`.

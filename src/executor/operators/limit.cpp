@@ -23,8 +23,8 @@ class LimitOperator final : public Operator {
         }
         if (node_.offset) {
             Value offset = TRY(evaluate_scalar(*node_.offset, context_));
-            if (!offset.is_null()) window.skip = offset.as<std::int64_t>();
-            if (window.skip < 0)
+            if (!offset.is_null()) window.offset = offset.as<std::int64_t>();
+            if (window.offset < 0)
                 return Error(SqlState::kInvalidRowCountInResultOffsetClause,
                              "OFFSET must not be negative");
         }
@@ -41,15 +41,20 @@ class LimitOperator final : public Operator {
         std::uint64_t wanted() const override {
             const std::uint64_t pass_through =
                 std::min(static_cast<std::uint64_t>(left), target.wanted());
-            return std::max<std::uint64_t>(static_cast<std::uint64_t>(skip) + pass_through, 1);
+            return std::max<std::uint64_t>(static_cast<std::uint64_t>(offset) + pass_through, 1);
+        }
+        std::size_t skip(std::size_t rows) override {
+            const std::size_t skipped = std::min(rows, static_cast<std::size_t>(offset));
+            offset -= static_cast<std::int64_t>(skipped);
+            return skipped;
         }
         Result<bool> push(Chunk& chunk) override {
-            if (skip >= static_cast<std::int64_t>(chunk.size)) {
-                skip -= static_cast<std::int64_t>(chunk.size);
+            if (offset >= static_cast<std::int64_t>(chunk.size)) {
+                offset -= static_cast<std::int64_t>(chunk.size);
                 return true;
             }
-            std::size_t begin = static_cast<std::size_t>(skip);
-            skip = 0;
+            std::size_t begin = static_cast<std::size_t>(offset);
+            offset = 0;
             std::size_t count =
                 std::min<std::uint64_t>(chunk.size - begin, static_cast<std::uint64_t>(left));
             std::size_t end = begin + count;
@@ -79,7 +84,7 @@ class LimitOperator final : public Operator {
         std::vector<EvaluatorPtr>& ties;
         KeyEncoder encoder;
         std::int64_t left = INT64_MAX;
-        std::int64_t skip = 0;
+        std::int64_t offset = 0;
         std::string last_key;
     };
 

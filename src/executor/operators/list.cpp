@@ -132,6 +132,12 @@ std::int64_t nanoseconds_now() {
     return std::chrono::steady_clock::now().time_since_epoch().count();
 }
 
+std::size_t skip_and_count(PushTarget& target, std::size_t rows, PlanNodeStatistics& statistics) {
+    const std::size_t skipped = target.skip(rows);
+    statistics.rows += skipped;
+    return skipped;
+}
+
 /// Counts rows and time of an operator for EXPLAIN ANALYZE. Time inside the target belongs to the
 /// parent.
 class MeasuredOperator final : public Operator {
@@ -142,15 +148,18 @@ class MeasuredOperator final : public Operator {
     Status run(PushTarget& target) override {
         const std::int64_t start = nanoseconds_now();
         std::int64_t spent_above = 0;
-        TransformTarget counter(target, [&](Chunk& chunk) {
-            const std::int64_t before = nanoseconds_now();
-            if (statistics_.rows == 0)
-                statistics_.first_row_nanoseconds = before - start - spent_above;
-            statistics_.rows += chunk.size;
-            Result<bool> more = target.push(chunk);
-            spent_above += nanoseconds_now() - before;
-            return more;
-        });
+        RowForRowTarget counter(
+            target,
+            [&](Chunk& chunk) {
+                const std::int64_t before = nanoseconds_now();
+                if (statistics_.rows == 0)
+                    statistics_.first_row_nanoseconds = before - start - spent_above;
+                statistics_.rows += chunk.size;
+                Result<bool> more = target.push(chunk);
+                spent_above += nanoseconds_now() - before;
+                return more;
+            },
+            [&](std::size_t rows) { return skip_and_count(target, rows, statistics_); });
         Status status = inner_->run(counter);
         statistics_.nanoseconds += nanoseconds_now() - start - spent_above;
         ++statistics_.loops;
@@ -169,10 +178,13 @@ class CountedOperator final : public Operator {
 
     Status run(PushTarget& target) override {
         ++statistics_.loops;
-        TransformTarget counter(target, [&](Chunk& chunk) {
-            statistics_.rows += chunk.size;
-            return target.push(chunk);
-        });
+        RowForRowTarget counter(
+            target,
+            [&](Chunk& chunk) {
+                statistics_.rows += chunk.size;
+                return target.push(chunk);
+            },
+            [&](std::size_t rows) { return skip_and_count(target, rows, statistics_); });
         return inner_->run(counter);
     }
 

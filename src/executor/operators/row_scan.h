@@ -158,6 +158,7 @@ class RowScan final : public BatchSource {
         pending_.reset();
         rows_read_ = 0;
         cursor_ = std::move(cursor);
+        target_ = &target;
         was_full_ = false;
         wanted_ = first_batch_rows(target);
         // Entry batches grow while no entry passes, so the first match must not fetch a whole batch of rows.
@@ -209,6 +210,12 @@ class RowScan final : public BatchSource {
         for (std::size_t at = 0; at < (passed ? passed->size() : batch_.size()); ++at) {
             const std::size_t i = passed ? (*passed)[at] : at;
             TRY(entries.append(batch_.key(i), batch_.value(i), pending.keys));
+        }
+        if (scan_.filter.empty() && runtime_filters_.uses().empty()) {
+            const std::size_t skipped = target_->skip(pending.keys.size());
+            pending.keys.erase(pending.keys.begin(),
+                               pending.keys.begin() + static_cast<std::ptrdiff_t>(skipped));
+            counter_.read(skipped);
         }
         return {};
     }
@@ -310,6 +317,7 @@ class RowScan final : public BatchSource {
     KeySpan span_;              // empty in run_all()
     std::uint64_t misses_ = 0;  // ReadBatcher::misses() at its start
     std::unique_ptr<ScanCursor> cursor_;
+    PushTarget* target_ = nullptr;
     std::optional<PendingRowFetch> pending_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
     bool was_full_ = false;

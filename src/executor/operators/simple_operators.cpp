@@ -67,12 +67,20 @@ class ProjectOperator final : public Operator {
           context_(context) {}
 
     Status run(PushTarget& target) override {
-        TransformTarget transform(target,
-                                  [&](const Chunk& chunk) { return project(chunk, target); });
+        RowForRowTarget transform(
+            target, [&](const Chunk& chunk) { return project(chunk, target); },
+            [&](std::size_t rows) { return only_copies() ? target.skip(rows) : 0; });
         return child_->run(transform);
     }
 
   private:
+    /// Returns false if an expression may fail or have an effect, which it must also do for a row that is skipped.
+    bool only_copies() const {
+        return std::ranges::all_of(node_.exprs, [](const ExprPtr& expr) {
+            return expr->kind == ExprKind::kSlot || expr->kind == ExprKind::kConstant;
+        });
+    }
+
     /// Evaluates and pushes fewer rows at a time if the values are large.
     Result<bool> project(const Chunk& chunk, PushTarget& target) {
         for (std::size_t from = 0; from < chunk.size;) {
