@@ -12,12 +12,14 @@ import {backups, evidence, feeds, tenants} from "./services.js";
 import {sessions} from "./sessions.js";
 import {shards} from "./shards.js";
 import {statements} from "./statements.js";
+import {tuning} from "./tuning.js";
 
 const kMenu = {
   Monitor: {
     overview: ["Overview", overview],
     sessions: ["Sessions", sessions],
     statements: ["Statements", statements],
+    tuning: ["Tuning", tuning],
     jobs: ["Jobs", jobs],
   },
   Data: {databases: ["Databases", databases], editor: ["SQL editor", editor]},

@@ -249,3 +249,21 @@ FROM aerolith.digests console_query GROUP BY node ORDER BY node;
 
 -- name: proposals
 SELECT id, change, approved_by, needed, proposed_at FROM aerolith.proposals console_query ORDER BY proposed_at;
+
+-- name: index_advice
+SELECT command, reason, saved_ms, bytes FROM aerolith.index_advice console_query LIMIT 200;
+
+-- name: plan_changes
+SELECT queryid::text, role, min(query) AS query, count(*) AS plans, max(first_used) AS changed,
+       max(mean_ms) FILTER (WHERE is_current) AS mean_ms, max(slowdown) AS slowdown
+FROM aerolith.plan_history console_query
+WHERE database = current_database() AND NOT (role = current_user AND coalesce(query, '') LIKE '%console_query%')
+GROUP BY 1, 2 HAVING count(*) > 1 ORDER BY slowdown DESC NULLS LAST, changed DESC LIMIT 200;
+
+-- name: plans_of_statement ["1", "postgres"]
+SELECT planid::text, calls, mean_ms, first_used, last_used, is_current, is_pinned, hints, plan
+FROM aerolith.plan_history console_query
+WHERE database = current_database() AND queryid = $1::bigint AND role = $2::text ORDER BY last_used DESC LIMIT 20;
+
+-- name: pinned_plans
+SELECT queryid::text, hints, pinned_at, is_automatic FROM aerolith.pinned_plans console_query ORDER BY pinned_at DESC;
