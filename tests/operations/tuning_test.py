@@ -1,0 +1,97 @@
+"""Tests the plan history, pinned plans and the index advisor; see docs/guides/plan-stability.md and index-advisor.md."""
+
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).parents[1] / "replication"))
+from servers import TrustingCluster, equal, run_tests, wait_until
+
+SALES = """CREATE TABLE sale AS SELECT n AS id, n % 5000 AS customer, n % 7 AS kind, md5(n::text) AS note,
+               jsonb_build_object('shop', n % 4000) AS doc FROM generate_series(1, 40000) n"""
+OF_CUSTOMER = "SELECT max(note) FROM sale WHERE customer = 7"
+PLANS = "FROM aerolith.plan_history WHERE database = current_database() AND query LIKE 'SELECT max(note)%'"
+
+
+def shop(cluster, name, *statements):
+    """Returns a new database with the table sale, as seen from the first and from the last node."""
+    first = cluster.nodes[0].create_database(name)
+    first.sql(SALES, *statements, "ANALYZE")
+    return first, cluster.nodes[-1].database(name)
+
+
+def plan(database, statement=OF_CUSTOMER):
+    return "\n".join(line for line, in database.sql("EXPLAIN " + statement))
+
+
+def test_a_slower_plan_is_flagged_and_reverted(cluster):
+    first, last = shop(cluster, "regressed", "CREATE INDEX by_customer ON sale (customer)")
+    # The condition is so slow that no delay of the good plan can hide the difference.
+    slow = "SELECT max(note) FROM sale WHERE customer + 0 * length(repeat(note, 2000)) = 7"
+    first.sql("CREATE INDEX by_formula ON sale ((customer + 0 * length(repeat(note, 2000))))", "ANALYZE")
+    first.sql(*[slow] * 10)
+    last.wait_for(f"SELECT sum(calls) {PLANS}", 10)
+    without_indexes = ["SET enable_indexscan = off", "SET enable_bitmapscan = off"]
+
+    def is_flagged():
+        last.sql(*without_indexes, slow)
+        return first.sql(f"SELECT hints {PLANS} AND slowdown > 1.5") == [("SeqScan(sale)",)]
+
+    wait_until(is_flagged)
+    first.sql("SELECT aerolith.set_cluster_setting('aerolith.auto_revert_plans', 'on')")
+    last.wait_for("SELECT hints ~ 'by_formula', is_automatic FROM aerolith.pinned_plans", [(True, True)])
+    first.sql("SELECT aerolith.set_cluster_setting('aerolith.auto_revert_plans', 'off')")
+    assert "by_formula" in str(last.sql(*without_indexes, "EXPLAIN " + slow))
+
+
+def test_a_pin_steers_all_nodes_until_it_is_unusable(cluster):
+    first, last = shop(cluster, "pinned", "CREATE INDEX by_customer ON sale (customer)")
+    first.sql("/*+ SeqScan(sale) */ " + OF_CUSTOMER.replace("7", "8"), OF_CUSTOMER)
+    last.wait_for("SELECT count(*) FROM aerolith.plan_history WHERE database = 'pinned' AND query ~ 'max.note'", 2)
+    plans = {"by_customer" in hints: ids for hints, *ids in last.sql(
+        "SELECT hints, queryid, planid FROM aerolith.plan_history WHERE database = 'pinned' AND query ~ 'max.note'")}
+    first.sql("SELECT aerolith.pin_plan({}, {})".format(*plans[False]))
+    assert "Seq Scan" in plan(last)
+    first.sql("SELECT aerolith.pin_plan({}, {})".format(*plans[True]))
+    assert "by_customer" in plan(last)
+    expected = last.sql(OF_CUSTOMER)
+    first.sql("DROP INDEX by_customer")
+    equal(last.sql(OF_CUSTOMER), expected)
+    cluster.nodes[0].kill()
+    cluster.nodes[0].start()
+    first.wait_for("SELECT count(*) FROM aerolith.pinned_plans", 1)
+    equal(first.sql(f"SELECT aerolith.unpin_plan({plans[True][0]})"), [(True,)])
+    equal(last.sql("SELECT * FROM aerolith.pinned_plans"), [])
+
+
+def test_the_advice_makes_the_workload_use_indexes(cluster):
+    first, last = shop(cluster, "advised", "CREATE INDEX by_id ON sale (id)", "CREATE INDEX wider ON sale (id, kind)",
+                       "CREATE ROLE clerk LOGIN")
+    workload = [OF_CUSTOMER, "SELECT id FROM sale WHERE doc ->> 'shop' = '12'",
+                "SELECT id FROM sale WHERE kind = 3 ORDER BY note DESC LIMIT 5"]
+    last.sql(*workload * 20, "SELECT note FROM sale WHERE id = 5 AND kind = 5")
+    first.wait_for("SELECT count(*) FROM aerolith.index_advice WHERE action = 'create' AND bytes > 0", len(workload))
+    clerk = cluster.nodes[1].database("advised", "clerk")
+    equal(clerk.sql("SELECT * FROM aerolith.index_advice WHERE action = 'create'"), [])
+    equal(clerk.sql("SELECT * FROM aerolith.plan_history WHERE role <> 'clerk'"), [])
+    advice = first.sql("SELECT command FROM aerolith.index_advice")
+    assert ("DROP INDEX CONCURRENTLY public.by_id",) in advice, advice
+    first.sql(*[command for command, in advice], "ANALYZE")
+    for statement in workload:
+        assert "Seq Scan" not in plan(last, statement), statement
+    equal(last.sql("SELECT command FROM aerolith.index_advice WHERE action = 'create'"), [])
+
+
+def test_an_automatic_index_stays_only_if_it_helps(cluster):
+    busy, _ = shop(cluster, "busy")
+    idle, _ = shop(cluster, "idle")
+    slow = "SELECT max(note) FROM sale WHERE customer = 7"
+    wait_until(lambda: idle.sql(*[slow] * 20, "SELECT 1 FROM aerolith.index_advice WHERE saved_ms > 100"))
+    busy.sql("SELECT aerolith.set_cluster_setting('aerolith.auto_index', 'on')")
+    wait_until(lambda: busy.sql(*[slow] * 20, f"SELECT 1 {PLANS} AND hints ~ 'auto_' AND calls > 200"))
+    busy.sql("SELECT aerolith.set_cluster_setting('aerolith.index_trial_period', '1s')")
+    for database, state, indexes in [(busy, "kept", 1), (idle, "dropped", 0)]:
+        database.wait_for("SELECT min(state) FROM aerolith.index_trials", state)
+        equal(database.value("SELECT count(*) FROM pg_indexes WHERE indexname ~ '^auto_'"), indexes)
+
+
+run_tests(TrustingCluster(3, "-c", "aerolith.monitoring_write_interval=1s", "-c", "aerolith.tuning_interval=1s"))
