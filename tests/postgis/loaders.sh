@@ -28,6 +28,8 @@ contents() {
     sql "$1" -c 'SELECT name, trees, wkb_geometry FROM parks ORDER BY 1' -c 'SELECT name, geom FROM shapes ORDER BY 1' \
         -c 'SELECT osm_id, way FROM planet_osm_point UNION ALL SELECT osm_id, way FROM planet_osm_line
             UNION ALL SELECT osm_id, way FROM planet_osm_polygon' \
+        -c 'SELECT osm_id, the_geom, round(length_m::numeric, 6) FROM ways' \
+        -c "SELECT count(*), round(max(agg_cost)::numeric, 6) FROM pgr_drivingdistance('SELECT gid id, * FROM ways', 1, 9)" \
         -c 'SELECT f_table_name, srid, type FROM geometry_columns ORDER BY 1' -c 'TABLE extra' \
         -c 'SELECT srid, proj4text FROM spatial_ref_sys WHERE srid = 990001' | sort
 }
@@ -35,13 +37,17 @@ contents() {
 for name in ours oracle; do
     sql "${servers[$name]}" -c 'CREATE DATABASE loaded' -c 'CREATE DATABASE restored'
     target="${servers[$name]} dbname=loaded"
-    sql "$target" -c 'CREATE EXTENSION postgis' -c "INSERT INTO spatial_ref_sys (srid, proj4text) VALUES (990001, '+proj=merc')" \
+    sql "$target" -c 'CREATE EXTENSION postgis' -c 'CREATE EXTENSION pgrouting' -c "INSERT INTO spatial_ref_sys (srid, proj4text) VALUES (990001, '+proj=merc')" \
         -c "CREATE TABLE extra AS SELECT 'POINT(1 2)'::geography(Point) g, ARRAY['POINT(1 2)'::geometry, 'POINT M EMPTY'] many"
     ogr2ogr -q "PG:$target" parks.geojson
     shp2pgsql -I -s 4326 parks.shp shapes 2>/dev/null | sql "$target" -o /dev/null
     osm2pgsql --log-level=error --log-progress=false --slim -d "$target" town.osm
     osm2pgsql --log-level=error --log-progress=false --slim --append -d "$target" town.osc
-    { ogr2ogr -f CSV -lco GEOMETRY=AS_WKT /vsistdout/ "PG:$target" -spat 6 45.5 9 48 parks; contents "$target"; } >$name.txt
+    read -r host port user < <(sql "$target" -c '\echo :HOST :PORT :USER')
+    osm2pgrouting -f town.osm -c /usr/share/osm2pgrouting/mapconfig.xml -h "$host" -p "$port" -U "$user" -d loaded >/dev/null
+    pgsql2shp -f "$name.shp" -h "$host" -p "$port" -u "$user" loaded shapes >/dev/null
+    { ogr2ogr -f CSV -lco GEOMETRY=AS_WKT /vsistdout/ "$name.shp"
+      ogr2ogr -f CSV -lco GEOMETRY=AS_WKT /vsistdout/ "PG:$target" -spat 6 45.5 9 48 parks; contents "$target"; } >$name.txt
     PGOPTIONS=$([[ $name == oracle ]] || echo '-c aerolith.announced_version=15') pg_dump -d "$target" >$name.sql
 done
 diff oracle.txt ours.txt

@@ -12,6 +12,8 @@ elif [[ $AEROLITH_POSTGIS_STAGE == oracle ]]; then
     AEROLITH_POSTGIS_STAGE=ours exec "$with_server" --server "$2" --binary "$build/aerolith" -- "$0" "$@"
 fi
 "$here/loaders.sh"
+"$here/geodjango.sh" "$build/postgis/django"
 "$here/regress.py" "$sources/regress/core" "$build/postgis"
 "$here/calls.py" "$3"
 "$here/searches.py" $(($3 / 5))
+"$here/transfers.py" "$build/aerolith"
