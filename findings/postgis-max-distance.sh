@@ -15,7 +15,7 @@ mkdir -m 777 own
 "${as_user[@]}" server/bin/pg_ctl -D own/data -o "-k $folder/own -c listen_addresses=" -l own/log -w start >/dev/null
 server/bin/psql -XqAt -v ON_ERROR_STOP=1 -h "$folder/own" -U postgres <<'SQL' | tee seen
 CREATE EXTENSION postgis;
-SELECT ST_MaxDistance(square, line), ST_DFullyWithin(square, line, 100), round(ST_MaxDistance(ST_Points(square), ST_Points(line)))
+SELECT ST_MaxDistance(square, line), ST_DFullyWithin(square, line, 100), round(ST_MaxDistance(square, ST_StartPoint(line)))
 FROM ST_GeomFromText('POLYGON((0 0, 10 0, 10 10, 0 10, 0 0))') square, ST_GeomFromText('LINESTRING(4 4, 5 5)') line;
 SQL
 diff - seen <<'SEEN'

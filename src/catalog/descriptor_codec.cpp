@@ -68,12 +68,11 @@ std::size_t list_bytes(const std::vector<T>& list) {
     }
 // NOLINTEND(bugprone-macro-parentheses)
 
-/// Copies between descriptors and their messages. One list of members serves both directions;
-/// encoding never writes to the descriptor.
-class DescriptorMapper {
+/// Copies numbers, enumerators and strings between members and the fields of messages.
+class ScalarMapper {
   public:
     enum class Direction { kEncode, kDecode };
-    explicit DescriptorMapper(Direction direction) : encodes_(direction == Direction::kEncode) {}
+    explicit ScalarMapper(Direction direction) : encodes_(direction == Direction::kEncode) {}
 
     /// Returns false if the decoded message had the wrong kind or a value out of range.
     bool is_valid() const { return is_valid_; }
@@ -81,16 +80,7 @@ class DescriptorMapper {
     std::size_t memory =
         0;  ///< of the members that have been mapped, outside the descriptor itself
 
-    KIND(DatabaseDescriptor, database_descriptor)
-    KIND(SchemaDescriptor, schema_descriptor)
-    KIND(RoleDescriptor, role_descriptor)
-    KIND(RelationDescriptor, relation_descriptor)
-    KIND(LargeObjectDescriptor, large_object_descriptor)
-#define OBJECT_KIND(Object, Descriptor, stored) KIND(Descriptor, stored)
-    AEROLITH_OBJECT_KINDS(OBJECT_KIND)
-#undef OBJECT_KIND
-
-  private:
+  protected:
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the caller copies it at once
     const std::string& to_field(const std::string& member) {
         memory += long_string_bytes(member);
@@ -126,6 +116,26 @@ class DescriptorMapper {
         return has_field;
     }
 
+    const bool encodes_;
+    bool is_valid_ = true;
+};
+
+/// Copies between descriptors and their messages. One list of members serves both directions;
+/// encoding never writes to the descriptor.
+class DescriptorMapper : public ScalarMapper {
+  public:
+    using ScalarMapper::ScalarMapper;
+
+    KIND(DatabaseDescriptor, database_descriptor)
+    KIND(SchemaDescriptor, schema_descriptor)
+    KIND(RoleDescriptor, role_descriptor)
+    KIND(RelationDescriptor, relation_descriptor)
+    KIND(LargeObjectDescriptor, large_object_descriptor)
+#define OBJECT_KIND(Object, Descriptor, stored) KIND(Descriptor, stored)
+    AEROLITH_OBJECT_KINDS(OBJECT_KIND)
+#undef OBJECT_KIND
+
+  private:
     template <class T, class Repeated>
     void map_list(std::vector<T>& members, Repeated& fields) {
         if (!encodes_) members.resize(static_cast<std::size_t>(fields.size()));
@@ -434,9 +444,6 @@ class DescriptorMapper {
     void map(fts::Mapping& d, catalog_proto::Mapping& m) {
         VALUE(kind), VALUE(dictionary);
     }
-
-    const bool encodes_;
-    bool is_valid_ = true;
 };
 
 #undef VALUE

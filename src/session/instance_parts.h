@@ -15,7 +15,7 @@
 #include "monitoring/node_counters.h"
 #include "monitoring/plan_table.h"
 #include "monitoring/trace_exporter.h"
-#include "planner/hints/row_feedback.h"
+#include "planner/advice/row_feedback.h"
 #include "runtime/wait.h"
 #include "runtime/worker_pool.h"
 #include "session/catalog_cache.h"

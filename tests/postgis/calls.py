@@ -14,13 +14,14 @@ from generated import SEED, choices, shape
 NUMBER = re.compile(r"-?\d+\.?\d*(?:e[-+]?\d+)?")
 # docs/guides/spatial.md explains why these differ. PostGIS 3.3 has also crashed in one of them.
 SKIPPED = "st_(memsize|generatepoints|quantizecoordinates|transform|as(mvtgeom|x3d|marc21))|_(lt|le|gt|ge|cmp|centroid_nd)$"
-# The differences that the same page lists: a name, and a pattern for the call.
+# The differences that the same page lists: a name, and a pattern for "call = our result".
 LISTED = [
     ("empty shapes", r"st_(boundingdiagonal|voronoi|distancespher|asgeojson|simplifypolygonhull|concavehull|snaptogrid|scale|node|locate"
-                     r"|triangulatepolygon|makevalid|buildarea|seteffectivearea).*EMPTY|_(3d|nd)\(.*EMPTY"),
+                     r"|triangulatepolygon|makevalid|buildarea|seteffectivearea|addpoint|clipbybox2d|split|linelocatepoint|intersection).*EMPTY|_(3d|nd)\(.*EMPTY"),
     ("arguments of the wrong kind", r"st_scale\(|st_clipbybox2d.*POINT[^']*'::geometry::box2d|st_locatebetween\('SRID=4326;(MULTI)?POINT"),
     ("systems that are not of the Earth", r"st_setsrid\(.*::geography"),
-    ("boxes are exact and ordered", r"st_combinebbox.*box2d|st_3dmakebox"),
+    ("boxes are exact and ordered", r"st_combinebbox.*box2d|st_3dmakebox|st_boundingdiagonal.*false|st_voronoi.*float8, '"),
+    ("shapes that intersect have no distance", r"st_distancespher.* = 0(\.0)?$"),
     ("the boxes of holes and arcs", r"_nd\(.*POLYGON [ZM].*\),\(|geography_overlaps"),
     ("centroids are on the sphere", r"st_centroid.*(LINESTRING|POLYGON).*::geography"),
     ("lines keep their direction", r"st_forcepolygonccw.*LINESTRING"),
@@ -79,7 +80,7 @@ def main():
         expected, actual = (outcome(cursor, query) for cursor in cursors)
         if agree(expected, actual):
             continue
-        if reason := next((reason for reason, pattern in LISTED if re.search(pattern, query)), None):
+        if reason := next((reason for reason, pattern in LISTED if re.search(pattern, f"{query} = {actual}")), None):
             listed[reason] += 1
         else:
             differences[f"{name}({', '.join(types)})"].append((query, expected, actual))

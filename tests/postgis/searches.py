@@ -43,8 +43,9 @@ def main():
     oracle, ours = generated.cursors()
     stored = [placed() for _ in range(ROWS)]
     # PostGIS misses the farthest vertices of a polygon; see findings/postgis-max-distance.sh.
-    for cursor, sides in ((oracle, "st_points(a), st_points(b)"), (ours, "a, b")):
-        cursor.execute(f"CREATE OR REPLACE FUNCTION fully_within(a geometry, b geometry, r float8) RETURNS bool RETURN st_dfullywithin({sides}, r)")
+    by_vertices = "(SELECT coalesce(max(st_distance(p.geom, q.geom)) <= r, false) FROM st_dumppoints(a) p, st_dumppoints(b) q)"
+    for cursor, body in ((oracle, by_vertices), (ours, "st_dfullywithin(a, b, r)")):
+        cursor.execute(f"CREATE OR REPLACE FUNCTION fully_within(a geometry, b geometry, r float8) RETURNS bool RETURN {body}")
     for cursor in (oracle, ours):
         cursor.execute("DROP TABLE IF EXISTS scanned, indexed; CREATE TABLE scanned (id int PRIMARY KEY, g geometry, earth geography)")
         cursor.execute("INSERT INTO scanned SELECT id, g, st_setsrid(g, 4326) FROM (VALUES "

@@ -1,7 +1,6 @@
 #!/usr/bin/python3
 """transfers.py BINARY: moves shapes with `aerolith migrate`, logical replication, a changefeed and Parquet, on six nodes."""
 import io
-import json
 import os
 import sys
 from pathlib import Path
@@ -46,7 +45,7 @@ def test_changefeed_and_parquet(_, cluster):
     database.sql(TABLE, ROWS)
     expected = database.sql(CONTENTS)
     messages = database.sql("CREATE CHANGEFEED FOR TABLE place WITH (initial_scan = 'only')")
-    equal(sorted(tuple(json.loads(value)["after"].values()) for _, _, value in messages), expected)
+    equal(sorted(tuple(value["after"].values()) for _, _, value in messages), expected)
     cursor, file = database.connect().cursor(), io.BytesIO()
     cursor.copy_expert("COPY place TO STDOUT (FORMAT parquet)", file)
     cursor.execute("TRUNCATE place")

@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "planner/fragment/fragment.h"
-#include "planner/hints/plan_outline.h"
 #include "planner/nodes/hash_join.h"
+#include "planner/physical/plan_outline.h"
 #include "planner/physical/remote_rows.h"
 
 namespace aerolith {

@@ -2,7 +2,7 @@
 
 #include "common/tenant_registry.h"
 #include "planner/advice/index_requests.h"
-#include "planner/hints/plan_outline.h"
+#include "planner/physical/plan_outline.h"
 #include "planner/physical/plan_summary.h"
 #include "storage/encoding/fields.h"
 

@@ -1,8 +1,8 @@
-#include "planner/hints/row_feedback.h"
+#include "planner/advice/row_feedback.h"
 
 #include "common/node_owned.h"
 #include "common/unmetered.h"
-#include "planner/hints/plan_outline.h"
+#include "planner/physical/plan_outline.h"
 
 namespace aerolith {
 namespace {

@@ -1,4 +1,4 @@
-#include "planner/hints/plan_outline.h"
+#include "planner/physical/plan_outline.h"
 
 #include "planner/physical/row_search.h"
 
