@@ -17,7 +17,7 @@ def cursors():
         connection = psycopg2.connect(server)
         connection.autocommit = True
         result.append(connection.cursor())
-        result[-1].execute("CREATE EXTENSION IF NOT EXISTS postgis; SET client_min_messages = error; SET statement_timeout = '20s'")
+        result[-1].execute("CREATE EXTENSION IF NOT EXISTS postgis; SET client_min_messages = error; SET jit = off; SET statement_timeout = '20s'")
     return result
 
 
