@@ -65,7 +65,11 @@ def test_a_pin_steers_all_nodes_until_it_is_unusable(cluster):
 
 def test_the_advice_makes_the_workload_use_indexes(cluster):
     first, last = shop(cluster, "advised", "CREATE INDEX by_id ON sale (id)", "CREATE INDEX wider ON sale (id, kind)",
-                       "CREATE ROLE clerk LOGIN")
+                       "CREATE ROLE clerk LOGIN", "CREATE EXTENSION postgis",
+                       "CREATE TABLE keyed (id int PRIMARY KEY, n int)", "INSERT INTO keyed SELECT id, kind FROM sale",
+                       "CREATE INDEX by_n ON keyed (n)")
+    last.sql("SELECT count(srtext) FROM spatial_ref_sys", "SET enable_seqscan = off",
+             *["SELECT id FROM keyed ORDER BY id LIMIT 3"] * 5)
     workload = [OF_CUSTOMER, "SELECT id FROM sale WHERE doc ->> 'shop' = '12'",
                 "SELECT id FROM sale WHERE kind = 3 ORDER BY note DESC LIMIT 5"]
     last.sql(*workload * 20, "SELECT note FROM sale WHERE id = 5 AND kind = 5")
@@ -75,6 +79,7 @@ def test_the_advice_makes_the_workload_use_indexes(cluster):
     equal(clerk.sql("SELECT * FROM aerolith.plan_history WHERE role <> 'clerk'"), [])
     advice = first.sql("SELECT command FROM aerolith.index_advice")
     assert ("DROP INDEX CONCURRENTLY public.by_id",) in advice, advice
+    assert "keyed" not in str(advice) and "spatial" not in str(advice), advice
     first.sql(*[command for command, in advice], "ANALYZE")
     for statement in workload:
         assert "Seq Scan" not in plan(last, statement), statement

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "ddl/extensions/extension.h"
 #include "features/support/definitions.h"
 #include "features/support/index_size.h"
 #include "functions/text/text_functions.h"
@@ -140,7 +141,7 @@ class Advisor {
         if (!requests.ok()) return;
         for (IndexRequest& request : *requests) {
             std::optional<Proposal> proposal = proposal_of(std::move(request), *catalog_);
-            if (!proposal) continue;
+            if (!proposal || extension_of_member(proposal->table->oid, session_)) continue;
             requested_.emplace(proposal->table->oid, proposal->key_list());
             proposal->saved_ms = proposal->request.saved_share * plan.total.nanos / 1e6;
             proposal->calls = plan.total.calls;
@@ -181,7 +182,9 @@ class Advisor {
                 return row[i].is_null() ? 0 : static_cast<double>(row[i].as<std::int64_t>());
             };
             const RelationPtr table = catalog_->relation(oid_at(row, 0));
-            if (!table || table->temporary || table->partition_key) continue;
+            if (!table || table->temporary || table->partition_key ||
+                extension_of_member(table->oid, session_))
+                continue;
             const auto index =
                 std::ranges::find(table->indexes, oid_at(row, 1), &IndexDescriptor::oid);
             if (index == table->indexes.end() || index->unique ||
@@ -212,7 +215,8 @@ class Advisor {
         for (const IndexDescriptor& index : table.indexes) {
             // A hash-sharded table can be searched only by its whole hash key.
             if (&index == except || !index.valid || index.predicate ||
-                (index.primary && wanted.unordered < table.hashed_columns().size()))
+                (index.primary && table.sharding.is_hashed() &&
+                 wanted.unordered < table.hashed_columns().size()))
                 continue;
             if (except && !has_same_forms(index, *except)) continue;
             if (TRY(keys_of(table, index, session_)).serves(wanted)) return &index;

@@ -1,6 +1,7 @@
 #include "features/support/index_size.h"
 
 #include "catalog/inheritance.h"
+#include "ddl/access/authorize.h"
 #include "planner/cost/estimate.h"
 #include "session/state/session_context.h"
 
@@ -9,7 +10,10 @@ namespace aerolith {
 double estimated_index_bytes(const RelationDescriptor& table, std::span<const std::int16_t> columns,
                              SessionContext& session) {
     constexpr double kEntryOverhead = 12, kUnknownWidth = 12;
-    const TableStatisticsPtr statistics = session.catalog().statistics(table.oid);
+    // Only a role that may read the table learns the widths of its values.
+    const TableStatisticsPtr statistics = require_privilege(table, privilege::kSelect, session).ok()
+                                              ? session.catalog().statistics(table.oid)
+                                              : nullptr;
     const auto width_of = [&](std::int16_t number) {
         if (statistics && statistics->columns.contains(number))
             return statistics->columns.at(number).average_width;
