@@ -4,6 +4,7 @@
 #include "common/stack_depth.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/cost/estimate.h"
+#include "planner/cost/hidden_statistics.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/cursor_rewind.h"
 #include "planner/physical/parallel.h"
@@ -66,6 +67,7 @@ PhysicalPlanPtr make_plan(LogicalPtr plan, std::span<const TableUse> tables, Eva
         context.hides_rows |= context.has_barrier_view || use.table->row_security;
         context.has_cold_tables |= is_cold(*use.table);
     }
+    if (context.hides_rows) restrict_statistics(*plan, context.has_barrier_view);
     std::vector<ColumnId> wanted = output_columns(*plan);
     apply_rules(plan, context);
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());

@@ -29,6 +29,9 @@ double system_table_rows(std::string_view name) {
 std::shared_ptr<TermSelectivity> term_shares_of(const RelationDescriptor& table,
                                                 std::int16_t number,
                                                 const ColumnStatistics& statistics) {
+    if (statistics.terms.shares.empty() && statistics.terms.other_term_frequency == 0 &&
+        statistics.common_values.empty() && statistics.histogram.empty())
+        return nullptr;
     for (const IndexDescriptor& index : table.indexes) {
         if (!kind_of(index).has_postings) continue;
         const auto column = std::ranges::find(index.columns, number, &IndexColumn::number);
@@ -167,16 +170,6 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
     is_grouped |= op.kind == LogicalKind::kDistinct ||
                   (op.kind == LogicalKind::kAggregate && !op.as<LogicalAggregate>().groups.empty());
     for (const LogicalPtr& child : op.children) learn(*child, is_grouped);
-    if (is_barrier_filter(op)) {
-        // These statistics would confirm guesses about parts of hidden values.
-        for (const ColumnId id : output_columns(op)) {
-            if (const auto known = columns_.find(id); known != columns_.end()) {
-                known->second.terms = nullptr;
-                known->second.has_paths = false;
-            }
-            expressions_.erase(id);
-        }
-    }
     if (is_grouped && op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan)
         register_filtered_rows(op.as<LogicalFilter>());
     if (op.kind == LogicalKind::kSetOperation) {
