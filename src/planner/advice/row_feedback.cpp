@@ -119,8 +119,9 @@ bool RowFeedback::observe(const Statement& statement, const Run& run,
             if (seen->is_complete || run.inputs != before.inputs)
                 range->second.low = std::min(before.low, seen->rows);
             range->second.high = std::max(before.high, seen->rows);
-            has_changed |=
-                range->second.low * 2 <= before.low || range->second.high >= before.high * 2;
+            range->second.is_confirmed = true;
+            has_changed |= !before.is_confirmed || range->second.low * 2 <= before.low ||
+                           range->second.high >= before.high * 2;
         } else if (entry.ranges.size() < kMaxRanges &&
                    (seen->is_underestimated() ||
                     (seen->is_overestimated() && tables.are_analyzed))) {
@@ -140,9 +141,10 @@ std::vector<Hint> RowFeedback::hints(const Statement& statement,
     const std::shared_ptr<const Entry> entry = find(statement);
     if (!entry || entry->tables != tables().hash) return hints;
     for (const auto& [names, range] : entry->ranges)
-        hints.push_back({.kind = Hint::Kind::kRows,
-                         .relations = names,
-                         .rows = {.low = range.low, .high = range.high}});
+        if (range.is_confirmed)
+            hints.push_back({.kind = Hint::Kind::kRows,
+                             .relations = names,
+                             .rows = {.low = range.low, .high = range.high}});
     return hints;
 }
 

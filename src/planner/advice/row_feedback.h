@@ -46,6 +46,8 @@ class RowFeedback {
     struct Range {
         double low = 0, high = 0;
         std::uint64_t inputs = 0;  // of the first observation
+        // A single run may have had unusual values, and must not change the plan of all others.
+        bool is_confirmed = false;
     };
     struct Entry {
         std::uint64_t tables = 0;
