@@ -9,29 +9,12 @@ import psycopg2
 
 sys.dont_write_bytecode = True
 import generated
+import known_differences
 from generated import SEED, choices, shape
 
 NUMBER = re.compile(r"-?\d+\.?\d*(?:e[-+]?\d+)?")
 # docs/guides/spatial.md explains why these differ. PostGIS 3.3 has also crashed in one of them.
 SKIPPED = "st_(memsize|generatepoints|quantizecoordinates|transform|as(mvtgeom|x3d|marc21))|_(lt|le|gt|ge|cmp|centroid_nd)$"
-# The differences that the same page lists: a name, and a pattern for "call = our result".
-LISTED = [
-    ("empty shapes", r"st_(boundingdiagonal|voronoi|distancespher|asgeojson|simplifypolygonhull|concavehull|snaptogrid|scale|node|locate"
-                     r"|triangulatepolygon|makevalid|buildarea|seteffectivearea|addpoint|clipbybox2d|split|linelocatepoint|intersection).*EMPTY|_(3d|nd)\(.*EMPTY"),
-    ("arguments of the wrong kind", r"st_scale\(|st_clipbybox2d.*POINT[^']*'::geometry::box2d|st_locatebetween\('SRID=4326;(MULTI)?POINT"),
-    ("systems that are not of the Earth", r"st_setsrid\(.*::geography"),
-    ("boxes are exact and ordered", r"st_combinebbox.*box2d|st_3dmakebox|st_boundingdiagonal.*false|st_voronoi.*float8, '"),
-    ("shapes that intersect have no distance", r"st_distancespher.* = 0(\.0)?$"),
-    ("the boxes of holes and arcs", r"_nd\(.*POLYGON [ZM].*\),\(|geography_overlaps"),
-    ("centroids are on the sphere", r"st_centroid.*(LINESTRING|POLYGON).*::geography"),
-    ("lines keep their direction", r"st_forcepolygonccw.*LINESTRING"),
-    ("smoothing keeps measures", r"st_chaikinsmoothing\('[^']* M\("),
-    ("polygons that are not planar", r"st_3d.*POLYGON Z"),
-    ("trajectories must ascend", r"st_(closestpointofapproach|cpawithin|distancecpa)"),
-    ("heights on a grid", r"st_(symdifference|difference|union|unaryunion|intersection|reduceprecision)\(.* ZM?\(.*float8"),
-    ("the farthest vertex", r"st_(3d)?(maxdistance|longestline|dfullywithin)"),
-    ("rings stay closed", r"st_filterbym.*POLYGON"),
-]
 FUNCTIONS = """SELECT proname, proargtypes::regtype[]::text, prorettype::regtype::text FROM pg_proc
     WHERE proname ~ '^(st_|geometry_|geography_)' AND proname !~ %s AND prokind = 'f' AND NOT proretset"""
 
@@ -67,20 +50,24 @@ def main():
                            for name, types, result in cursor.fetchall()})
     functions = sorted(each for each in signatures[0] & signatures[1]
                        if each[1] and all(argument(name, "") for name in each[1]) and re.search("".join(sys.argv[2:]), each[0]))
+    known_differences.prepare(cursors[0])
     differences, listed = collections.defaultdict(list), collections.Counter()
     for _ in range(int(sys.argv[1])):
         name, types, result = choices.choice(functions)
         dimensions = choices.choice(["", "", "", "Z", "M", "ZM"])
         # A length in metres would divide an edge into millions of segments.
         scale = " * 1e5 + 1e4" if (name, types[0]) == ("st_segmentize", "geography") else ""
-        call = f"{name}({', '.join(argument(each, dimensions) for each in types)}{scale})"
+        arguments = [argument(each, dimensions) for each in types]
+        if (name, types[0]) == ("st_setsrid", "geography"):
+            arguments[1] = choices.choice(["4269", "4326"])
+        call = f"{name}({', '.join(arguments)}{scale})"
         if result == "record":
             call = f"({call}).radius"
         query = f"SELECT st_asewkt({call})" if result in ("geometry", "geography") else f"SELECT {call}::text"
         expected, actual = (outcome(cursor, query) for cursor in cursors)
         if agree(expected, actual):
             continue
-        if reason := next((reason for reason, pattern in LISTED if re.search(pattern, f"{query} = {actual}")), None):
+        if reason := known_differences.explain(cursors[0], name, arguments, expected, actual):
             listed[reason] += 1
         else:
             differences[f"{name}({', '.join(types)})"].append((query, expected, actual))
@@ -90,6 +77,7 @@ def main():
     for reason, count in listed.most_common():
         print(f"{count:6} listed: {reason}")
     print(f"{sum(map(len, differences.values()))} of {sys.argv[1]} calls of {len(functions)} functions differ in other ways")
+    return bool(differences)
 
 
-main()
+sys.exit(main())

@@ -31,9 +31,11 @@ def ring(x, y, radius, position):
 
 
 def shape(dimensions):
-    """Returns a valid geometry as WKT."""
+    """Returns a valid geometry as WKT. The heights of a polygon are in one plane."""
     def position(x, y):
-        return " ".join(str(round(number, 2)) for number in [x, y] + [choices.uniform(0, 9) for _ in dimensions])
+        x, y = round(x, 2), round(y, 2)
+        others = [4 + slope * x + y / 4 if kind == "POLYGON" and name == "Z" else round(choices.uniform(0, 9), 2) for name in dimensions]
+        return " ".join(str(round(number, 4)) for number in [x, y, *others])
 
     def body(kind, x):
         y = choices.uniform(-9, 9)
@@ -43,6 +45,7 @@ def shape(dimensions):
         return f"({','.join(position(x + choices.uniform(-5, 5), y + choices.uniform(-5, 5)) for _ in range(count))})"
 
     kind, x, form = choices.choice(["POINT", "LINESTRING", "POLYGON"]), choices.uniform(-9, 9), choices.random()
+    slope = choices.choice([-0.5, 0, 0.25])
     if form < 0.04:
         return f"{kind} {dimensions} EMPTY"
     if form < 0.25:

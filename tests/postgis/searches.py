@@ -14,8 +14,9 @@ EARTH = ["st_intersects({}, {})", "st_dwithin({}, {}, 1e5 * {r})", "st_dwithin({
 
 
 def placed():
-    """Returns a geometry near the origin, the antimeridian or a pole."""
-    x, y = choices.choice([(0, 0), (20, 10), (175, 0), (choices.randint(-170, 170), 74)])
+    """Returns a geometry near the origin, the antimeridian or a pole. No two of them have antipodal points, because of
+    findings/postgis-antipodal-lines-touch.sh."""
+    x, y = choices.choice([(0, 0), (20, 10), (175, 45), (choices.randint(-170, 170), 74)])
     return f"st_translate('{shape('')}'::geometry, {x}, {y})"
 
 

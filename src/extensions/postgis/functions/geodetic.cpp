@@ -39,14 +39,15 @@ struct Geodesics : geod_geodesic {
         for (const Geometry& part : geometry.parts) total += length(part);
         return total;
     }
-    double area(const Positions& ring) const {
+    /// Is positive for a counterclockwise ring.
+    double signed_area(const Positions& ring) const {
         geod_polygon polygon;
         geod_polygon_init(&polygon, 0);
         for (std::size_t i = 0; i + 1 < ring.size(); ++i)
             stop_point(), geod_polygon_addpoint(this, &polygon, ring[i].y, ring[i].x);
-        double signed_result = 0;
-        geod_polygon_compute(this, &polygon, 0, 1, &signed_result, nullptr);
-        return std::fabs(signed_result);
+        double area = 0;
+        geod_polygon_compute(this, &polygon, 0, 1, &area, nullptr);
+        return area;
     }
 };
 
@@ -55,7 +56,8 @@ double geodetic_area(const Geometry& geography, bool uses_spheroid) {
     double total = 0;
     each_shape(geography, [&](const Geometry& shape) {
         for (const Geometry& ring : shape.parts)
-            total += geodesics.area(ring.points) * (&ring == &shape.parts[0] ? 1 : -1);
+            total +=
+                std::fabs(geodesics.signed_area(ring.points)) * (&ring == &shape.parts[0] ? 1 : -1);
     });
     return total;
 }
@@ -156,30 +158,44 @@ Geometry geodetic_segmentize(Geometry geography, double max_length) {
         along_great_circle);
 }
 
+/// Returns the sum of the centers of a line's edges, weighted by their lengths.
+Vector3 moment_of_line(const Positions& line, const Geodesics& geodesics) {
+    Vector3 moment;
+    for (std::size_t i = 1; i < line.size(); ++i, stop_point())
+        moment = moment + (direction_of(line[i - 1]) + direction_of(line[i])) *
+                              geodesics.distance(line[i - 1], line[i]);
+    return moment;
+}
+
+/// Returns the sum of the centers of a fan of triangles, weighted by their areas. The areas have signs, so that the parts
+/// of triangles outside a concave ring cancel.
+Vector3 moment_of_ring(const Positions& ring, const Geodesics& geodesics) {
+    Vector3 moment;
+    double total = 0;
+    for (std::size_t i = 2; i + 1 < ring.size(); ++i) {
+        const double area = geodesics.signed_area({ring[0], ring[i - 1], ring[i], ring[0]});
+        const Vector3 center =
+            direction_of(ring[0]) + direction_of(ring[i - 1]) + direction_of(ring[i]);
+        moment = moment + center.unit() * area;
+        total += area;
+    }
+    return moment * (total < 0 ? -1 : 1);
+}
+
 /// Returns the direction of the center of mass of the shapes with the highest dimension.
-Geometry geodetic_centroid(const Geometry& geography) {
+Geometry geodetic_centroid(const Geometry& geography, bool uses_spheroid) {
     if (geography.is(Kind::kPoint) && !geography.is_empty()) return geography;
     const Geometry model{Kind::kPoint, false, false, geography.srid};
+    if (geography.is_empty()) return model.like(Kind::kCollection);
+    const Geodesics geodesics(spheroid_of(geography, uses_spheroid));
     Vector3 sum;
     for (const Geometry& shape : extracted(geography, {}).parts) {
-        if (shape.is(Kind::kPoint)) sum = sum + direction_of(shape.points[0]);
-        each_sequence(shape, [&](const Geometry& line) {
-            // By Stokes' theorem, the moment of an area is the sum of its edges' normals, weighted by their lengths.
-            Vector3 moment;
-            for (std::size_t i = 1; i < line.points.size(); ++i) {
-                const Vector3 a = direction_of(line.points[i - 1]),
-                              b = direction_of(line.points[i]);
-                moment = moment + (shape.dimension() == 1
-                                       ? (a + b).unit() * (b - a).length()
-                                       : (a + b).cross(b - a).unit() * angle_between(a, b));
-            }
-            const bool is_hole = shape.dimension() == 2 && &line != &shape.parts[0];
-            const bool is_reversed = shape.dimension() == 2 && line.first() &&
-                                     moment.dot(direction_of(*line.first())) < 0;
-            sum = sum + moment * (is_hole == is_reversed ? 1 : -1);
-        });
+        sum = sum + (shape.is(Kind::kPoint) ? direction_of(shape.points[0])
+                                            : moment_of_line(shape.points, geodesics));
+        for (const Geometry& ring : shape.parts)
+            sum =
+                sum + moment_of_ring(ring.points, geodesics) * (&ring == &shape.parts[0] ? 1 : -1);
     }
-    if (geography.is_empty()) return model.like(Kind::kCollection);
     return model.point(geography.point_count() > 1 && sum.length() > 0 ? position_of(sum)
                                                                        : *geography.first());
 }

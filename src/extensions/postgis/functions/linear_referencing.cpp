@@ -215,6 +215,7 @@ Geometry clip_to_range(const Geometry& geometry, int axis, double from, double t
 
 Geometry locate_between(Geos& geos, const Geometry& geometry, double from, double to,
                         double offset) {
+    if (from == to) return locate_along(geometry, from, offset);
     const Geometry pieces = clip_to_range(geometry, 3, from, to);
     if (offset == 0 || pieces.is_empty()) return pieces;
     std::vector<Geometry> moved;

@@ -201,6 +201,8 @@ std::int32_t crossing_direction(const Geometry& line, const Geometry& crossing) 
     int count = 0, balance = 0, first = 0;
     WorkCounter work;
     for (std::size_t i = 1; i < crossing.points.size(); ++i) {
+        // The first crossing is the nearest one on the first segment that has any.
+        double nearest = count == 0 ? HUGE_VAL : -1;
         for (std::size_t j = 1; j < line.points.size(); ++j, work.add()) {
             const Position &p = line.points[j - 1], &q = line.points[j],
                            &from = crossing.points[i - 1], &to = crossing.points[i];
@@ -209,8 +211,11 @@ std::int32_t crossing_direction(const Geometry& line, const Geometry& crossing) 
             if (ends == 0 || line_ends == 0 || side_of(p, q, from) * ends > 0 ||
                 side_of(from, to, p) * line_ends > 0)
                 continue;
-            balance += ends > 0 ? -1 : 1;
-            if (count++ == 0) first = balance;
+            const int direction = ends > 0 ? -1 : 1;
+            const double starts = side_of(p, q, from), fraction = starts / (starts - ends);
+            if (fraction < nearest) nearest = fraction, first = direction;
+            balance += direction;
+            ++count;
         }
     }
     return count <= 1 ? first : balance == 0 ? 3 * first : std::abs(balance) == 1 ? 2 * balance : 0;

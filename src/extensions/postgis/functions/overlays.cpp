@@ -44,6 +44,7 @@ OptionalGeometry clip_by_box(Geos& geos, Geometry geometry, const SpatialBox& bo
         return Geometry{geometry.kind, false, false, geometry.srid};
     if (box.bounds.contains(*bounds)) return geometry;
     const auto& [low, high] = box.bounds;
+    if (low.x == high.x || low.y == high.y) return std::nullopt;
     return geos.apply(GEOSClipByRect_r, geometry, low.x, low.y, high.x, high.y);
 }
 
