@@ -15,12 +15,14 @@ script update <<< $'\\set id random(1, 1000000)\nUPDATE pgbench_accounts SET aba
 script load <<< 'INSERT INTO events (device) SELECT random() * 1e6 FROM generate_series(1, 500)'
 script append <<< 'SELECT append_rows(20)'
 script cold <<< $'\\set id random(1, 300000)\nSELECT abalance FROM cold WHERE aid = :id'
+script fetch <<< $'\\set low random(1, 299000)\nSELECT max(filler) FROM cold WHERE aid = ANY (ARRAY(SELECT (:low + k * 7919) % 300000 FROM generate_series(1, 100) k))'
+script probe <<< $'\\set low random(1, 999000)\nSELECT count(*) FROM generate_series(:low, :low + 900, 9) k, LATERAL (SELECT FROM log WHERE id > k ORDER BY id LIMIT 2) next'
 script dequeue <<< 'SELECT min(id) FROM queue'
 script search <<< $'\\set tag random(1, 1000)\nSELECT count(*) FROM tagged WHERE tags @> ARRAY[:tag::int]'
 script loop <<< $'\\set low :client_id * 10000\nSELECT touch_rows(:low, 200)'
 script routine <<< 'SELECT collatz(837799)'
 script range <<< $'\\set low :client_id * 10000 + 1\nBEGIN ISOLATION LEVEL REPEATABLE READ;\nSELECT 1;\nUPDATE pgbench_accounts SET abalance = 1 WHERE aid BETWEEN :low AND :low + 999;\nROLLBACK'
-declare -A workloads=([btree_memtable]=load [commit_delay]=update [deleted_ranges]=dequeue
+declare -A workloads=([batched_fetch]=fetch [iterator_reuse]=probe [btree_memtable]=load [commit_delay]=update [deleted_ranges]=dequeue
     [direct_read]=hot [index_ceiling]=append [inline_commit]=update [lock_lease]=loop [polling]=hot
     [read_ahead]=cold [row_cache]=select [scalar_code]=routine [short_scan_cache]=search [unchanged_index]=range)
 
@@ -52,7 +54,7 @@ hits() { sql ours -c "SELECT sum(value) FROM aerolith.node_metrics WHERE name = 
 prepare() {
     case $1 in
         btree_memtable) sql ours -c 'TRUNCATE events' -c CHECKPOINT ;;
-        read_ahead) sql ours -c 'TRUNCATE cold; INSERT INTO cold SELECT * FROM pgbench_accounts WHERE aid <= 300000' -c CHECKPOINT ;;
+        read_ahead | batched_fetch) sql ours -c 'TRUNCATE cold; INSERT INTO cold SELECT * FROM pgbench_accounts WHERE aid <= 300000' -c CHECKPOINT ;;
         unchanged_index) run_pgbench ours -n -T "$seconds" -R 2000 -f "$work/append.sql" > /dev/null & ;;
     esac
 }

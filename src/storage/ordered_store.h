@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -149,6 +150,10 @@ class OrderedStore {
 
     /// Reads the value of `key` into `value`. Returns false if the key does not exist.
     virtual Result<bool> get(Family family, std::string_view key, std::string& value) = 0;
+    using FoundValue = std::function<void(std::string_view key, std::string_view value)>;
+    /// Looks up `keys`, which ascend, in one pass. Best effort: it can omit any key, and does so after an error.
+    virtual void get_sorted(Family, std::span<const std::string_view> /*keys*/, const FoundValue&) {
+    }
     /// Like get(), but sees only flushed data, which is what would survive a crash.
     virtual Result<bool> get_durable(Family family, std::string_view key, std::string& value) = 0;
     /// Returns an iterator over the keys in [lower, upper). An empty bound means unbounded. The bounds are copied.

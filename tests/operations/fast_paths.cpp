@@ -34,6 +34,7 @@ constexpr Workload kWorkloads[] = {
     {"btree_memtable", "CHECKPOINT", ""},
     {"deleted_ranges", "SELECT min(id) FROM queue", "5000"},
     {"index_ceiling", "SELECT count_found(4991, 6000)", "10"},
+    {"iterator_reuse", "SELECT sum((SELECT min(id) FROM items WHERE id > g)) FROM generate_series(1, 9) g", "54"},
     {"row_cache", "SELECT count_found(1, 10)", "10"},
     {"scalar_code", "DO $$ DECLARE n int := 1; BEGIN n := n + 1; ASSERT n = 2; END $$", ""},
     {"short_scan_cache",

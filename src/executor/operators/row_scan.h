@@ -104,7 +104,10 @@ class RowScan final : public BatchSource {
             } else if (!TRY(read_batch())) {
                 return Batch::kEnd;
             } else if (!scan_.index) {
-                TRY(decode_rows(batch_.keys(), batch_.values(), batch_.size(), chunk));
+                const std::size_t first = skip(batch_.size());
+                if (first == batch_.size()) continue;
+                TRY(decode_rows(batch_.keys() + first, batch_.values() + first,
+                                batch_.size() - first, chunk));
             } else if (!TRY(decode_entries(batch_.keys(), batch_.values(), batch_.size(), chunk))) {
                 TRY(find_rows());
                 continue;
@@ -161,6 +164,7 @@ class RowScan final : public BatchSource {
         target_ = &target;
         was_full_ = false;
         wanted_ = first_batch_rows(target);
+        promised_rows_ = scan_.expected_rows > 0 && returns_every_row() ? target.wanted() : 0;
         // Entry batches grow while no entry passes, so the first match must not fetch a whole batch of rows.
         if (scan_.expected_rows > 0 && !scan_.entry_filter.empty()) max_fetched_ = wanted_;
         misses_ = context_.reads().misses();
@@ -189,6 +193,9 @@ class RowScan final : public BatchSource {
         rows_read_ += batch_.size();
         was_full_ = batch_.size() == wanted_;
         wanted_ = std::min(kVectorSize, wanted_ * (scan_.expected_rows > 0 ? 2 : 8));
+        if (rows_read_ < promised_rows_)
+            wanted_ = static_cast<std::size_t>(
+                std::min<std::uint64_t>(wanted_, promised_rows_ - rows_read_));
         return !batch_.empty();
     }
 
@@ -211,13 +218,20 @@ class RowScan final : public BatchSource {
             const std::size_t i = passed ? (*passed)[at] : at;
             TRY(entries.append(batch_.key(i), batch_.value(i), pending.keys));
         }
-        if (scan_.filter.empty() && runtime_filters_.uses().empty()) {
-            const std::size_t skipped = target_->skip(pending.keys.size());
-            pending.keys.erase(pending.keys.begin(),
-                               pending.keys.begin() + static_cast<std::ptrdiff_t>(skipped));
-            counter_.read(skipped);
-        }
+        const auto skipped = static_cast<std::ptrdiff_t>(skip(pending.keys.size()));
+        pending.keys.erase(pending.keys.begin(), pending.keys.begin() + skipped);
         return {};
+    }
+
+    bool returns_every_row() {
+        return scan_.filter.empty() && runtime_filters_.uses().empty();
+    }
+
+    /// Returns how many of the next `rows` the target has consumed without their values.
+    std::size_t skip(std::size_t rows) {
+        const std::size_t skipped = returns_every_row() ? target_->skip(rows) : 0;
+        counter_.read(skipped);
+        return skipped;
     }
 
     /// Returns the positions of the batch's index entries that pass the scan's entry filter, or null if all do.
@@ -320,6 +334,7 @@ class RowScan final : public BatchSource {
     PushTarget* target_ = nullptr;
     std::optional<PendingRowFetch> pending_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
+    std::uint64_t promised_rows_ = 0;  // that the target takes, and probably no more
     bool was_full_ = false;
     // The last chunk was decoded from table rows, which may refer to out-of-line values.
     bool has_stored_rows_ = false;

@@ -77,7 +77,7 @@ void RowCache::make_room(Shard& shard, std::size_t bytes) const {
 
 /// REQUIRES: the shard does not contain `key`.
 bool RowCache::keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
-                    std::string_view more) const {
+                    std::string_view more, bool is_prefetched) const {
     DEBUG_ASSERT(is_held(shard.mutex));
     DEBUG_ASSERT(!shard.entries.contains(key));
     const std::size_t value_bytes = value.size() + more.size();
@@ -85,8 +85,12 @@ bool RowCache::keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view
     if (bytes > std::min(kLongestRow, shard_bytes_)) return false;
     const Unmetered unmetered;
     if (shard.bytes + bytes > shard_bytes_) make_room(shard, bytes);
-    Entry entry{std::make_unique_for_overwrite<char[]>(key.bytes.size() + value_bytes), epoch,
-                slot_of(key.bytes), static_cast<std::uint16_t>(value_bytes), false};
+    Entry entry{std::make_unique_for_overwrite<char[]>(key.bytes.size() + value_bytes),
+                epoch,
+                slot_of(key.bytes),
+                static_cast<std::uint16_t>(value_bytes),
+                is_prefetched,
+                false};
     char* end = entry.bytes.get();
     for (std::string_view part : {key.bytes, value, more}) end += part.copy(end, part.size());
     key.bytes = {entry.bytes.get(), key.bytes.size()};
@@ -95,11 +99,35 @@ bool RowCache::keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view
     return true;
 }
 
-bool RowCache::offer(const Key& key, std::string_view value, ReadStamp read_at) {
+bool RowCache::offer(const Key& key, std::string_view value, ReadStamp read_at,
+                     bool is_prefetched) {
     Shard& shard = shard_of(key);
     const std::lock_guard lock(shard.mutex);
     return shard.last_write <= read_at.writes && find(shard, key) == shard.entries.end() &&
-           keep(shard, key, read_at.epoch, value, {});
+           keep(shard, key, read_at.epoch, value, {}, is_prefetched);
+}
+
+void RowCache::prefetch(std::string_view missed, std::span<const std::string_view> keys) {
+    constexpr std::size_t kMinKeys = 4, kMaxKeys = 128;
+    if (keys.size() < kMinKeys || !is_enabled(FastPath::kBatchedFetch)) return;
+    // The rows must stay in the cache until they are read.
+    const std::size_t room = shard_bytes_ * kShards / (8 * kLongestRow);
+    std::vector<std::string_view> missing;
+    for (const std::string_view bytes : keys.first(std::min({keys.size(), kMaxKeys, room}))) {
+        if (index_of_key(bytes) != index_of_key(missed)) break;
+        const Key key(bytes);
+        Shard& shard = shard_of(key);
+        const std::lock_guard lock(shard.mutex);
+        if (find(shard, key) == shard.entries.end()) missing.push_back(bytes);
+    }
+    if (missing.size() < kMinKeys) return;
+    std::ranges::sort(missing);
+    missing.erase(std::unique(missing.begin(), missing.end()), missing.end());
+    indexes_[slot_of(missed)].note_miss();
+    const ReadStamp moment = now(missed);
+    engine_.get_sorted(Family::kRows, missing, [&](std::string_view key, std::string_view value) {
+        if (offer(Key(key), value, moment, true)) count_hit(FastPath::kBatchedFetch);
+    });
 }
 
 void RowCache::want_rows_around(std::string_view key) {
@@ -164,7 +192,8 @@ Result<bool> RowCache::read_through(IndexSummary& index, std::string_view key, s
     return false;
 }
 
-Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Caching caching) {
+Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Caching caching,
+                           std::span<const std::string_view> next_keys) {
     if (shard_bytes_ == 0) return engine_.get(Family::kRows, key_bytes, value);
     IndexSummary& index = indexes_[slot_of(key_bytes)];
     if (is_enabled(FastPath::kIndexCeiling) && index.is_beyond_last(key_bytes)) {
@@ -177,13 +206,18 @@ Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Cachi
     std::unique_lock lock(shard.mutex);
     if (const auto found = find(shard, key); found != shard.entries.end()) {
         count_hit(FastPath::kRowCache);
-        found->second.was_used = true;
-        value.assign(found->second.bytes.get() + key.bytes.size(), found->second.value_bytes);
+        Entry& entry = found->second;
+        value.assign(entry.bytes.get() + key.bytes.size(), entry.value_bytes);
+        if (!entry.is_prefetched)
+            entry.was_used = true;
+        else if (admits(shard))
+            entry.is_prefetched = false;
+        else
+            drop(shard, found);
         return true;
     }
     const bool has_room = shard.hand == 0;
-    const bool keeps =
-        caching != Caching::kNoFill && (has_room || ++shard.misses % kMissesPerKept == 0);
+    const bool keeps = caching != Caching::kNoFill && admits(shard);
     lock.unlock();
     const std::uint64_t misses = keeps ? index.note_miss() : 0;
     const ReadStamp moment = now(key_bytes);
@@ -191,6 +225,8 @@ Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Cachi
     if (keeps && offer(key, value, moment) && has_room && misses > kMissesBeforeReadingAhead &&
         wake_ && is_enabled(FastPath::kReadAhead))
         want_rows_around(key_bytes);
+    // After a row that is absent or too long, the next key would probably miss again despite a prefetch.
+    if (bytes_of_entry(key_bytes, value.size()) <= kLongestRow / 2) prefetch(key_bytes, next_keys);
     return true;
 }
 

@@ -23,8 +23,9 @@ class RowCache {
         : engine_(engine), shard_bytes_(max_bytes / kShards) {}
 
     /// Like OrderedStore::get() on the `rows` column family. With Caching::kNoFill, a miss does not add the row to the
-    /// cache.
-    Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
+    /// cache. The caller reads `next_keys` next, so a miss loads some of their rows too.
+    Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep,
+                     std::span<const std::string_view> next_keys = {});
     /// Reports that `key` now has the concatenation of `value` and `more` as its value.
     void written(std::string_view key, std::string_view value, std::string_view more);
     /// Invalidates all cached rows in `span`, and possibly others. An empty `span.end` means no upper bound.
@@ -63,8 +64,9 @@ class RowCache {
         std::unique_ptr<char[]> bytes;  // key and value
         std::uint32_t epoch;            // epoch of indexes_[slot] when read
         std::uint16_t slot;
-        std::uint16_t value_bytes : 15;
-        bool was_used : 1;  // CLOCK reference bit
+        std::uint16_t value_bytes : 14;
+        bool is_prefetched : 1;  // its first lookup decides whether it stays
+        bool was_used : 1;       // CLOCK reference bit
     };
     using Entries = boost::unordered_flat_map<Key, Entry>;
     struct alignas(64) Shard {
@@ -93,12 +95,19 @@ class RowCache {
     static void drop_if(Shard& shard, const auto& goes);
     void make_room(Shard& shard, std::size_t bytes) const;
     bool keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
-              std::string_view more) const;
+              std::string_view more, bool is_prefetched = false) const;
     ReadStamp now(std::string_view key) const {
         return {indexes_[slot_of(key)].epoch(), writes_.load()};
     }
     /// Tries to cache a row read from the engine. Returns false if it is already cached, may be stale or is too large.
-    bool offer(const Key& key, std::string_view value, ReadStamp read_at);
+    bool offer(const Key& key, std::string_view value, ReadStamp read_at,
+               bool is_prefetched = false);
+    /// Returns whether a row that has missed is to be cached. REQUIRES: the shard's mutex is held.
+    static bool admits(Shard& shard) {
+        return shard.hand == 0 || ++shard.misses % kMissesPerKept == 0;
+    }
+    /// Loads the missing rows among the first of `keys` that are in the same index as `missed`.
+    void prefetch(std::string_view missed, std::span<const std::string_view> keys);
     Result<bool> read_through(IndexSummary& index, std::string_view key, std::string& value);
     void want_rows_around(std::string_view key);
     /// Caches the rows on both sides of `key` and returns the last key read.

@@ -146,6 +146,15 @@ Result<bool> CloneStore::get(Family family, std::string_view key, std::string& v
     });
 }
 
+void CloneStore::get_sorted(Family family, std::span<const std::string_view> keys,
+                            const FoundValue& found) {
+    const auto is_affected = [&](std::string_view key) {
+        return map_.may_affect_reads(index_of_key(key));
+    };
+    if (loaded_.ok() && std::ranges::none_of(keys, is_affected))
+        engine_->get_sorted(family, keys, found);
+}
+
 std::unique_ptr<StoreIterator> CloneStore::iterate(Family family, std::string_view lower,
                                                    std::string_view upper, Caching caching) {
     if (!has_row_versions(family) || !map_.may_affect_reads(lower, upper)) [[likely]]

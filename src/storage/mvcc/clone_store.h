@@ -50,6 +50,8 @@ class CloneStore final : public OrderedStore {
     Status write(StoreBatch& batch) override;
     StoreStaging new_staging() override;
     Result<bool> get(Family family, std::string_view key, std::string& value) override;
+    void get_sorted(Family family, std::span<const std::string_view> keys,
+                    const FoundValue& found) override;
     std::unique_ptr<StoreIterator> iterate(Family family, std::string_view lower,
                                            std::string_view upper,
                                            Caching caching = Caching::kKeep) override;

@@ -125,8 +125,9 @@ std::size_t MvccStore::row_cache_bytes() const {
     return rows_->bytes();
 }
 
-Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out) {
-    if (!TRY(rows_->get(key, out.bytes()))) return false;
+Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out,
+                            std::span<const std::string_view> next_keys) {
+    if (!TRY(rows_->get(key, out.bytes(), Caching::kKeep, next_keys))) return false;
     VersionHead head = TRY(read_version_head(out.bytes()));
     if (head.timestamp <= at) [[likely]] {
         out.set_from_bytes(VersionHead::kBytes);

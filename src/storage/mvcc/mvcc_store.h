@@ -165,8 +165,10 @@ class MvccStore {
         Timestamp commit;
     };
 
-    /// Reads the version of `key` that is visible at `at` into `out`. Returns false if there is none.
-    Result<bool> get(std::string_view key, Timestamp at, RowBuffer& out);
+    /// Reads the version of `key` that is visible at `at` into `out`. Returns false if there is none. `next_keys` are
+    /// the keys that the caller reads next; they affect only speed.
+    Result<bool> get(std::string_view key, Timestamp at, RowBuffer& out,
+                     std::span<const std::string_view> next_keys = {});
     /// Reads the newest version of `key` into `out`. For a tombstone, `out` holds the key that the row moved to, or is
     /// empty if the row was deleted.
     Result<Version> latest(std::string_view key, RowBuffer& out);

@@ -24,4 +24,25 @@ TEST_CASE_FIXTURE(ScratchStore, "who looks for a small row does not read the lon
     rocksdb::SetPerfLevel(rocksdb::PerfLevel::kDisable);
 }
 
+TEST_CASE_FIXTURE(ScratchStore, "a lookup among short rows reads a small block") {
+    auto batch = store->new_batch();
+    for (std::uint64_t row = 1000; row < 3000; ++row) {
+        std::string value;
+        for (std::uint64_t word = 1; word <= 12; ++word)
+            append_little(value, row * word * 0x1E3779B97F4A7C15 >> 1);
+        batch->put(Family::kState, std::to_string(row), value);
+    }
+    REQUIRE(store->write(*batch).ok());
+    REQUIRE(store->flush().ok());
+
+    std::string value;
+    CHECK(store->get(Family::kState, "1000", value).value());
+    rocksdb::SetPerfLevel(rocksdb::PerfLevel::kEnableCount);
+    rocksdb::get_perf_context()->Reset();
+    CHECK(store->get(Family::kState, "2000", value).value());
+    CHECK(rocksdb::get_perf_context()->block_read_byte > 0);
+    CHECK(rocksdb::get_perf_context()->block_read_byte < 6000);
+    rocksdb::SetPerfLevel(rocksdb::PerfLevel::kDisable);
+}
+
 }  // namespace aerolith

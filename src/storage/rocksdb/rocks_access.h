@@ -75,6 +75,13 @@ class RocksIterator final : public StoreIterator {
         if (!upper.empty()) options_.iterate_upper_bound = &upper_slice_;
         iterator_.reset(db.NewIterator(options_, family));
     }
+    /// Makes this iterator like a new one with other bounds. Returns false if RocksDB cannot do that.
+    /// REQUIRES: neither the old nor the new bounds are empty.
+    bool reuse(std::string_view lower, std::string_view upper) {
+        lower_slice_ = lower_.assign(lower);
+        upper_slice_ = upper_.assign(upper);
+        return iterator_->Refresh().ok();
+    }
     /// Pins the values; see StoreIterator::lend(). A RocksDB iterator releases its pinned blocks only when it is
     /// destroyed, so each call after the first switches to a new iterator.
     std::shared_ptr<const void> lend() override {

@@ -25,6 +25,8 @@ namespace {
 
 /// Ends a block after `bytes`, and puts each row of that size in its own block. Otherwise every lookup of a
 /// neighbouring row would decompress the long row too, because blocks that large are not cached.
+/// A block of short rows ends earlier, because a row that misses the cache costs the decompression of its block, whereas
+/// a scan pays for each block; docs/architecture.md has the measurements.
 /// Long keys get larger blocks, because the file's index can hold a whole key for each block and stays in memory.
 class CutAtSize final : public rocksdb::FlushBlockPolicy {
   public:
@@ -36,16 +38,19 @@ class CutAtSize final : public rocksdb::FlushBlockPolicy {
         const std::size_t longer_key =
             std::max(std::exchange(last_key_bytes_, key.size()), key.size());
         const std::size_t limit = std::max(bytes_, kMinKeysPerBlock * longer_key);
-        const bool is_full = filled_ > 0 && (filled_ >= limit || added >= limit);
+        const bool has_enough_rows =
+            rows_ >= kEnoughRows && filled_ >= std::max(kMinBytes, kMinKeysPerBlock * longer_key);
+        const bool is_full = filled_ > 0 && (filled_ >= limit || added >= limit || has_enough_rows);
         filled_ = is_full ? added : filled_ + added;
+        rows_ = is_full ? 1 : rows_ + 1;
         return is_full;
     }
 
   private:
-    static constexpr std::size_t kMinKeysPerBlock = 32;
+    static constexpr std::size_t kMinKeysPerBlock = 32, kEnoughRows = 16, kMinBytes = 4096;
 
     const std::size_t bytes_;
-    std::size_t filled_ = 0, last_key_bytes_ = 0;
+    std::size_t filled_ = 0, rows_ = 0, last_key_bytes_ = 0;
 };
 
 class CutAtSizeFactory final : public rocksdb::FlushBlockPolicyFactory {
@@ -63,7 +68,7 @@ class CutAtSizeFactory final : public rocksdb::FlushBlockPolicyFactory {
 
 }  // namespace
 
-/// The indexes and filters of some 400 million keys fit in a cache of this size.
+/// The indexes and filters of some 300 million keys fit in a cache of this size.
 static constexpr std::size_t kMinCacheForPinning = 1u << 30;
 
 std::size_t block_cache_bytes(std::size_t asked) {

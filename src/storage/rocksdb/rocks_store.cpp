@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "common/fast_paths.h"
 #include "storage/encryption/encrypted_disk.h"
 #include "storage/mvcc/journal_keys.h"
 #include "storage/rocksdb/rocks_access.h"
@@ -14,6 +15,7 @@
 #include "storage/rocksdb/rocks_files.h"
 #include "storage/rocksdb/rocks_info_log.h"
 #include "storage/rocksdb/rocks_io_listener.h"
+#include "storage/rocksdb/rocks_iterator_pool.h"
 #include "storage/rocksdb/rocks_load.h"
 #include "storage/rocksdb/rocks_options.h"
 #include "storage/rocksdb/rocks_properties.h"
@@ -36,6 +38,7 @@ class RocksStore final : public OrderedStore {
         no_log_.disableWAL = true;
     }
     ~RocksStore() override {
+        iterators_->clear();
         for (rocksdb::ColumnFamilyHandle* family : families_) {
             db_->DestroyColumnFamilyHandle(family).PermitUncheckedError();
         }
@@ -52,6 +55,7 @@ class RocksStore final : public OrderedStore {
         options.info_log =
             open_rocks_info_log(options_.disk ? *options_.disk : system_disk(), directory);
         options.listeners.push_back(watcher_);
+        options.listeners.push_back(iterators_);
         options.listeners.push_back(std::make_shared<RocksIoListener>());
         std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
         descriptors.emplace_back(rocksdb::kDefaultColumnFamilyName,
@@ -115,6 +119,22 @@ class RocksStore final : public OrderedStore {
     Result<bool> get(Family family, std::string_view key, std::string& value) override {
         return get_with(rocksdb::ReadOptions(), family, key, value);
     }
+    void get_sorted(Family family, std::span<const std::string_view> keys,
+                    const FoundValue& found) override {
+        std::vector<rocksdb::Slice> slices(keys.begin(), keys.end());
+        std::vector<rocksdb::PinnableSlice> values(keys.size());
+        std::vector<rocksdb::Status> statuses(keys.size());
+        const NodeOwned block_cache;
+        db_->MultiGet({}, families_[number(family)], keys.size(), slices.data(), values.data(),
+                      statuses.data(), /*sorted_input=*/true);
+        std::string value;
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (!statuses[i].ok()) continue;
+            value = view(values[i]);
+            if (stamps_of(family)) watcher_->stamps.resolve(value);
+            found(keys[i], value);
+        }
+    }
     Result<bool> get_durable(Family family, std::string_view key, std::string& value) override {
         rocksdb::ReadOptions options;
         options.read_tier = rocksdb::kPersistedTier;
@@ -123,6 +143,10 @@ class RocksStore final : public OrderedStore {
 
     std::unique_ptr<StoreIterator> iterate(Family family, std::string_view lower,
                                            std::string_view upper, Caching caching) override {
+        if (family == Family::kRows && caching == Caching::kKeep && !lower.empty() &&
+            !upper.empty() && is_enabled(FastPath::kIteratorReuse))
+            return iterators_->iterate(*db_, families_[number(family)], stamps_of(family), lower,
+                                       upper);
         return std::make_unique<RocksIterator>(*db_, families_[number(family)], stamps_of(family),
                                                lower, upper, caching);
     }
@@ -184,8 +208,10 @@ class RocksStore final : public OrderedStore {
     }
     Status drop_files(Family family, std::string_view lower, std::string_view upper) override {
         const rocksdb::Slice begin = slice(lower), end = slice(upper);
-        return from_rocks(rocksdb::DeleteFilesInRange(db_.get(), families_[number(family)], &begin,
-                                                      &end, /*include_end=*/false));
+        const rocksdb::Status status = rocksdb::DeleteFilesInRange(
+            db_.get(), families_[number(family)], &begin, &end, /*include_end=*/false);
+        iterators_->clear();
+        return from_rocks(status);
     }
     Result<std::vector<FileSummary>> summarize_files(Family family) override {
         rocksdb::TablePropertiesCollection files;
@@ -305,6 +331,7 @@ class RocksStore final : public OrderedStore {
 
     std::unique_ptr<StoreHooks> hooks_;
     std::shared_ptr<RocksEventListener> watcher_;
+    const std::shared_ptr<RocksIteratorPool> iterators_ = std::make_shared<RocksIteratorPool>();
     RocksStoreOptions options_;
     std::shared_ptr<rocksdb::Cache> cache_;
     std::array<std::unique_ptr<GarbageFilter>, kFamilyCount> filters_;

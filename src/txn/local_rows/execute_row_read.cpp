@@ -48,10 +48,11 @@ Result<RowReadResponse> rows(MvccStore& store, const RowReadRequest& question) {
     RowReadResponse answer;
     RowBuffer row;
     std::size_t bytes = 0;
+    const std::vector<std::string_view> keys(question.keys.begin(), question.keys.end());
     for (const std::string& key : question.keys) {
         if (bytes >= max_bytes) break;
         ++answer.size;
-        if (!TRY(store.get(key, question.at, row))) continue;
+        if (!TRY(store.get(key, question.at, row, std::span(keys).subspan(answer.size)))) continue;
         bytes += key.size() + row.view().size();
         answer.lines.push_back({key, std::string(row.view()), {}});
     }

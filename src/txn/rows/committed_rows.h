@@ -36,7 +36,7 @@ class CommittedRows {
                      ReadBatcher* batcher = nullptr,
                      std::span<const std::string_view> next_keys = {}) {
         if (!is_in_group(key)) [[likely]]
-            return store_.get(key, time.at, out);
+            return store_.get(key, time.at, out, next_keys);
         return get_placed({*groups(), time, cancel}, key, out, batcher, next_keys);
     }
     /// Returns the newest version of `key` and copies its row to `out`. The read goes to a node that has the row's
