@@ -174,4 +174,11 @@ void stop_point() {
     if (StatementMeter* meter = current_meter(); meter && meter->needs_check(0)) meter->look(0);
 }
 
+[[gnu::noinline]] void frequent_stop_point() {
+    constexpr unsigned kCallsPerStop = 64;
+    constinit thread_local unsigned calls = 0;
+    if (++calls % kCallsPerStop == 0 || (running_meter && running_meter->needs_check(0)))
+        stop_point();
+}
+
 }  // namespace aerolith

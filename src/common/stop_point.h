@@ -8,6 +8,8 @@ namespace aerolith {
 /// running statement must be aborted. Costs a few nanoseconds; one call per 100 us of work is enough. The caller must
 /// not hold a std::mutex, because the scheduler may pause it here.
 void stop_point();
+/// Like stop_point(), for steps of well under a microsecond. Reads the clock only in some calls.
+void frequent_stop_point();
 
 /// Places stop points by the work that a loop has done, which its position in the input may not reflect. A step is
 /// about one byte, element or comparison. An iteration that searches or copies must add the length that it covers.

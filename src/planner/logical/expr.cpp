@@ -295,7 +295,7 @@ Expr::~Expr() {
 }
 
 bool same_expr(const Expr& left, const Expr& right) {
-    stop_point();
+    frequent_stop_point();
     if (left.kind != right.kind || left.type != right.type ||
         left.payload.index() != right.payload.index())
         return false;

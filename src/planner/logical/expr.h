@@ -288,7 +288,7 @@ void split_conjunction(ExprPtr condition, std::vector<ExprPtr>& out);
 /// plans of subqueries.
 template <class F>
 void walk(const Expr& expr, F&& visit) {
-    stop_point();
+    frequent_stop_point();
     visit(expr);
     for (const ExprPtr& child : expr.children) {
         if (child) walk(*child, visit);
@@ -320,7 +320,7 @@ const Expr* find_kind(const Expr& expr, std::initializer_list<ExprKind> kinds);
 /// Calls `visit(ExprPtr&)` for every node in post-order; `visit` may replace the node. Covers the same nodes as walk().
 template <class F>
 void rewrite(ExprPtr& expr, F&& visit) {
-    stop_point();
+    frequent_stop_point();
     for (ExprPtr& child : expr->children) {
         if (child) rewrite(child, visit);
     }
