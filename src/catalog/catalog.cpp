@@ -141,9 +141,30 @@ void Catalog::add(RolePtr role) {
     roles_.set(oid, std::move(role));
 }
 
+/// For each table, the OIDs of related tables in ascending order.
+using TableLinks = CopyOnWriteMap<Oid, std::vector<Oid>>;
+
+static std::span<const Oid> linked_tables(const TableLinks& links, Oid table) {
+    const auto found = links.find(table);
+    return found == links.end() ? std::span<const Oid>() : found->second;
+}
+
+static void set_link(TableLinks& links, Oid table, Oid other, bool exists) {
+    std::vector<Oid> all;
+    std::ranges::remove_copy(linked_tables(links, table), std::back_inserter(all), other);
+    if (exists) all.insert(std::ranges::upper_bound(all, other), other);
+    if (all.empty())
+        links.erase(table);
+    else
+        links.set(table, std::move(all));
+}
+
 std::span<const Oid> Catalog::children(Oid table) const {
-    const auto found = children_.find(table);
-    return found == children_.end() ? std::span<const Oid>() : found->second;
+    return linked_tables(children_, table);
+}
+
+std::span<const Oid> Catalog::referencing(Oid table) const {
+    return linked_tables(referencing_, table);
 }
 
 void Catalog::add(RelationPtr relation) {
@@ -158,12 +179,9 @@ void Catalog::add(RelationPtr relation) {
     if (relation->overflow != 0)
         for (const Oid toast : {relation->overflow, relation->storage})
             index_tables_.set(toast, oid);
-    for (Oid parent : relation->parents) {
-        const std::span<const Oid> others = children(parent);
-        std::vector<Oid> all(others.begin(), others.end());
-        all.insert(std::ranges::upper_bound(all, oid), oid);
-        children_.set(parent, std::move(all));
-    }
+    for (Oid parent : relation->parents) set_link(children_, parent, oid, true);
+    for (const ConstraintDescriptor& key : relation->constraints)
+        if (key.kind == 'f') set_link(referencing_, key.referenced_table, oid, true);
     if (is_maintained_view(*relation)) incremental_views_.set(oid, relation);
     relations_.set(oid, std::move(relation));
 }
@@ -190,14 +208,9 @@ void Catalog::remove_relation(Oid oid) {
     }
     if (old.overflow != 0)
         for (const Oid toast : {old.overflow, old.storage}) index_tables_.erase(toast);
-    for (Oid parent : old.parents) {
-        std::vector<Oid> others;
-        std::ranges::remove_copy(children(parent), std::back_inserter(others), oid);
-        if (others.empty())
-            children_.erase(parent);
-        else
-            children_.set(parent, std::move(others));
-    }
+    for (Oid parent : old.parents) set_link(children_, parent, oid, false);
+    for (const ConstraintDescriptor& key : old.constraints)
+        if (key.kind == 'f') set_link(referencing_, key.referenced_table, oid, false);
     if (is_maintained_view(old)) incremental_views_.erase(oid);
     relations_.erase(oid);
 }

@@ -39,6 +39,11 @@ class InstanceId {
     std::uint64_t value_;
 };
 
+/// Calls `visit(table)` for each ObjectTable of `tables`.
+void for_each_table(auto& tables, auto&& visit) {
+    std::apply([&](auto&... table) { (visit(table), ...); }, tables);
+}
+
 /// A snapshot of the catalog of one database, including the cluster-wide databases and roles. Immutable once published:
 /// a change creates a copy that shares the unchanged descriptors. Lookups return null if the object does not exist.
 class Catalog {
@@ -69,6 +74,8 @@ class Catalog {
     const StatisticsTotals* statistics_totals(Oid table) const;
     /// Returns the direct inheritance children or partitions of `table`, in OID order.
     std::span<const Oid> children(Oid table) const;
+    /// Returns the tables with a foreign key to `table`, in OID order.
+    std::span<const Oid> referencing(Oid table) const;
 
     /// Returns all objects of one kind, indexed by OID and by schema and name.
     template <class Object>
@@ -149,10 +156,6 @@ class Catalog {
     DefinitionCosts costs;  ///< of the objects that were loaded from catalog rows
 
   private:
-    static void for_each_table(auto& tables, auto&& visit) {
-        std::apply([&](auto&... table) { (visit(table), ...); }, tables);
-    }
-
     CopyOnWriteMap<Oid, DatabasePtr> databases_;
     CopyOnWriteMap<Oid, SchemaPtr> schemas_;
     CopyOnWriteMap<Oid, RolePtr> roles_;
@@ -161,7 +164,7 @@ class Catalog {
     CopyOnWriteMap<Oid, Oid> index_tables_;  // also has the TOAST relations
     CopyOnWriteMap<std::pair<Oid, std::string>, Oid> index_names_;
     CopyOnWriteMap<Oid, Oid> row_types_;
-    CopyOnWriteMap<Oid, std::vector<Oid>> children_;
+    CopyOnWriteMap<Oid, std::vector<Oid>> children_, referencing_;
     ObjectTables objects_;
     CopyOnWriteMap<Oid, StoredStatisticsPtr> statistics_;
     InstanceId number_;

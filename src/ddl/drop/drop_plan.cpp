@@ -177,9 +177,7 @@ void DropPlan::visit(Item item) {
                 mark_named(foreign_key_part(i));
         }
         std::vector<Item> dependents;
-        for (const ForeignKeyUse& use :
-             references_to_rows(*item.relation, context_.catalog(), false,
-                                [this](Oid table) { return mentions().relations(table); })) {
+        for (const ForeignKeyUse& use : references_to_rows(*item.relation, context_.catalog())) {
             dependents.push_back(
                 {use.table, foreign_key_part(use.position), use.constraint().oid,
                  use.constraint().parent != kInvalidOid,

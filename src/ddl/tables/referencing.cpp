@@ -15,35 +15,29 @@ ForeignKeyUse foreign_key_use(const RelationPtr& table, std::size_t constraint,
 }
 
 std::vector<ForeignKeyUse> referencing_constraints(const RelationDescriptor& relation,
-                                                   const Catalog& catalog, bool with_own,
-                                                   const FindReferencing& find) {
+                                                   const Catalog& catalog, bool with_own) {
     std::vector<ForeignKeyUse> uses;
-    const auto add_keys_of = [&](const RelationPtr& table) {
-        if (table->oid == relation.oid && !with_own) return;
+    for (const Oid oid : catalog.referencing(relation.oid)) {
+        if (oid == relation.oid && !with_own) continue;
+        const RelationPtr table = catalog.relation(oid);
         for (std::size_t i = 0; i < table->constraints.size(); ++i) {
             if (table->constraints[i].kind != 'f' ||
                 table->constraints[i].referenced_table != relation.oid)
                 continue;
             uses.push_back(foreign_key_use(table, i, catalog));
         }
-    };
-    if (find)
-        std::ranges::for_each(find(relation.oid), add_keys_of);
-    else
-        for (const auto& [oid, table] : catalog.relations()) add_keys_of(table);
+    }
     std::ranges::sort(uses, {}, [](const ForeignKeyUse& use) { return use.constraint().oid; });
     return uses;
 }
 
 std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
-                                              const Catalog& catalog, bool with_own,
-                                              const FindReferencing& find) {
-    std::vector<ForeignKeyUse> uses = referencing_constraints(table, catalog, with_own, find);
+                                              const Catalog& catalog, bool with_own) {
+    std::vector<ForeignKeyUse> uses = referencing_constraints(table, catalog, with_own);
     if (!table.partition_bound) return uses;
     for (const RelationPtr& above :
          partition_ancestors(catalog.relation(table.parents[0]), catalog))
-        std::ranges::move(referencing_constraints(*above, catalog, true, find),
-                          std::back_inserter(uses));
+        std::ranges::move(referencing_constraints(*above, catalog, true), std::back_inserter(uses));
     return uses;
 }
 

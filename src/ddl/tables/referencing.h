@@ -9,17 +9,13 @@ namespace aerolith {
 /// constraint is a foreign key or a deferrable unique constraint.
 ForeignKeyUse foreign_key_use(const RelationPtr& table, std::size_t constraint,
                               const Catalog& catalog);
-/// Returns at least the tables that reference the table with the given OID. Saves a search of the whole catalog.
-using FindReferencing = std::function<std::vector<RelationPtr>(Oid)>;
 /// Returns the foreign keys that reference `relation`, in OID order. Includes self-references only if `with_own` is
 /// true.
 std::vector<ForeignKeyUse> referencing_constraints(const RelationDescriptor& relation,
-                                                   const Catalog& catalog, bool with_own = false,
-                                                   const FindReferencing& find = {});
+                                                   const Catalog& catalog, bool with_own = false);
 /// Like referencing_constraints(), but also returns the foreign keys that reference a partitioned ancestor of `table`.
 std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
-                                              const Catalog& catalog, bool with_own = false,
-                                              const FindReferencing& find = {});
+                                              const Catalog& catalog, bool with_own = false);
 
 /// Drops the foreign keys that rely on `index` of `table`. Without `cascade`, fails with 2BP01 if there are any; `what`
 /// names the dropped object in that error.

@@ -73,7 +73,12 @@ void bind_foreign_keys(BindContext& context, LogicalModify& modify) {
         if (RelationPtr referenced = catalog.relation(own[i].referenced_table))
             add(modify.table, i, referenced, modify.references);
     }
-    for (const auto& [oid, table] : catalog.relations()) {
+    std::set<Oid> referencing;
+    for (RelationPtr part = modify.table; part;
+         part = part->partition_bound ? catalog.relation(part->parents[0]) : nullptr)
+        for (const Oid oid : catalog.referencing(part->oid)) referencing.insert(oid);
+    for (const Oid oid : referencing) {
+        const RelationPtr table = catalog.relation(oid);
         for (std::size_t i = 0; i < table->constraints.size(); ++i) {
             const ConstraintDescriptor& constraint = table->constraints[i];
             if (constraint.kind == 'f' && !constraint.parent &&
