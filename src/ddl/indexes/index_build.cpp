@@ -54,14 +54,19 @@ class EntryGatherer final : public IndexRowConsumer {
 
     Status add(const IndexedRow& row) override {
         const IndexKeys::Values computed = TRY(table_.computed.compute(index_, row.rows, row.row));
-        if (!computed.included) return {};
-        kind_.encode_entry(table_.format, index_, row, computed.values, entry_);
-        TRY(check_key_size(entry_.key));
-        entries_.add(entry_.key, entry_.value);
-        return bound_memory();
+        return computed.included ? add_entry(row, computed.values) : Status();
     }
 
     Status add_all(const Chunk& rows, const std::string_view* keys) override {
+        if (const auto columns = table_.computed.compute_all(index_, rows)) {
+            std::vector<Value> values(columns->size());
+            for (std::size_t row = 0; row < rows.size; ++row) {
+                for (std::size_t i = 0; i < values.size(); ++i)
+                    values[i] = (*columns)[i].value(row);
+                TRY(add_entry({rows, row, keys[row]}, values));
+            }
+            return {};
+        }
         if (!kind_.is_ordered || !integers_.encode(table_.format, index_, rows, keys))
             return IndexRowConsumer::add_all(rows, keys);
         packed_.add(integers_.entries(), {integers_.key_bytes(), integers_.entry_bytes()});
@@ -69,6 +74,13 @@ class EntryGatherer final : public IndexRowConsumer {
     }
 
   private:
+    Status add_entry(const IndexedRow& row, const std::vector<Value>& computed) {
+        kind_.encode_entry(table_.format, index_, row, computed, entry_);
+        TRY(check_key_size(entry_.key));
+        entries_.add(entry_.key, entry_.value);
+        return bound_memory();
+    }
+
     Status bound_memory() {
         if (entries_.bytes() + packed_.bytes() <= spilled_.memory_limit() / threads_) return {};
         std::deque<IndexEntryBuffer> entries;

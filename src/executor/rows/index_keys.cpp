@@ -168,6 +168,16 @@ Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const
     return Values{.included = false, .is_unknown = true};
 }
 
+std::optional<std::vector<Vector>> IndexKeys::compute_all(const IndexDescriptor& index,
+                                                          const Chunk& rows) {
+    // The first row passes the checks that concern the whole index.
+    if (rows.size == 0 || !has_expressions(index) || index.predicate || !is_pure(index) ||
+        !compute(index, rows, 0).ok())
+        return std::nullopt;
+    Result<std::vector<Vector>> columns = evaluate_all(prepare(index).value()->columns, rows);
+    return columns.ok() ? std::optional(std::move(*columns)) : std::nullopt;
+}
+
 Status IndexKeys::evaluate(const Index& index, const Chunk& row, Values& out) const {
     for (std::size_t i = 0; out.included && !ignores_predicate_ && i < index.predicate.size();
          ++i) {

@@ -22,6 +22,9 @@ class IndexKeys {
         std::vector<Value> values;  // of the expression columns, in order
     };
     Result<Values> compute(const IndexDescriptor& index, const Chunk& rows, std::size_t row);
+    /// Returns the values of the expression columns for all `rows`. Returns nullopt if compute() must be called for each
+    /// row instead: for a partial index, user-defined functions or any error.
+    std::optional<std::vector<Vector>> compute_all(const IndexDescriptor& index, const Chunk& rows);
     /// Returns true if compute() no longer needs the session for this index, so that it can run on any thread.
     bool is_parallel_safe(const IndexDescriptor& index);
     /// Returns true if compute() calls no user-defined code for this index, so that calling it early has no effect.
