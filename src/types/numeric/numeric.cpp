@@ -251,7 +251,9 @@ void encode_numeric(const Numeric& value, std::string& bytes) {
     append_little(bytes, static_cast<std::uint16_t>(value.finite() ? value.scale : 0));
     if (!value.finite()) return;
     if (value.is_big) {
-        export_bits(value.big, std::back_inserter(bytes), 8, false);
+        // The limbs are the little-endian magnitude. export_bits() would extract one byte at a time.
+        bytes.append(reinterpret_cast<const char*>(value.big.backend().limbs()),
+                     msb(value.big) / 8 + 1);
         return;
     }
     char digits[sizeof(UInt128)];

@@ -72,7 +72,8 @@ Fixed ln_fixed(const Fixed& x) {
     const BigInteger one = big_power_of_ten(digits);
     BigInteger target = x.value * big_power_of_ten(digits - x.digits);
     Fixed y = to_fixed(double_to_numeric(estimate, 17), digits);
-    for (int correct = 14; correct < digits * 2; correct *= 2) {
+    // The estimate has 13 correct fractional digits, because ln_with_digits() keeps the logarithm below 100.
+    for (int correct = 13; correct < digits; correct *= 3) {
         // y += 2 (x - e^y) / (x + e^y): cubic convergence
         Fixed power = exp_fixed(y);
         BigInteger e = power.value / big_power_of_ten(power.digits - digits);
