@@ -87,7 +87,7 @@ void Estimator::register_scan(const LogicalScan& scan) {
         facts.unique = includes_unique_key(*scan.table, {column.number});
         if (facts.statistics)
             facts.terms = term_shares_of(*scan.table, column.number, *facts.statistics);
-        has_paths_ |= facts.has_paths = facts.statistics && !facts.statistics->paths.empty();
+        has_paths_ |= facts.statistics && !facts.statistics->paths.empty();
         columns_[column.id] = facts;
     }
     if (scan.statistics && !scan.columns.empty()) register_index_expressions(scan);
@@ -107,7 +107,7 @@ void Estimator::register_index_expressions(const LogicalScan& scan) {
             estimates.statistics = &found->second;
             estimates.unique = false;
             estimates.terms = nullptr;
-            estimates.has_paths = false;
+
             const auto group = scan.statistics->groups.find(index.index);
             estimates.number = group == scan.statistics->groups.end()
                                    ? std::int16_t{0}
@@ -231,7 +231,9 @@ double Estimator::distinct(const Expr& expr, double rows) const {
 
 const ColumnStatistics* Estimator::document_statistics(const Expr& expr) const {
     const auto column = has_paths_ ? columns_.find(first_column_read(expr)) : columns_.end();
-    if (column == columns_.end() || !column->second.has_paths) return nullptr;
+    if (column == columns_.end() || !column->second.statistics ||
+        column->second.statistics->paths.empty())
+        return nullptr;
     // The statistics of an indexed expression come from a larger sample.
     const bool is_other = any_node(expr, [&](const Expr& node) {
         return node.kind == ExprKind::kColumn ? node.column() != column->first

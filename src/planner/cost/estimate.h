@@ -63,8 +63,7 @@ class Estimator {
         bool unique = false;
         TableStatisticsPtr keep;
         std::shared_ptr<TermSelectivity> terms;
-        bool has_paths = false;  // ColumnStatistics::paths exist and may be used
-        RelationPtr table;       // null if the column comes from a WITH query
+        RelationPtr table;  // null if the column comes from a WITH query
         std::int16_t number = 0;
         // Identifies the column's table or CTE scan by that scan's first column id
         ColumnId scan = 0;
