@@ -45,8 +45,12 @@ struct ValueReference {
     Compression compression = Compression::kNone;
     /// Identifies the value within its table, and appears in the keys of its chunks.
     std::uint64_t number = 0;
-    std::uint64_t size = 0;    ///< uncompressed size of the value in bytes
-    std::string top = {};      ///< for kDocument, identifies the root chunk
+    std::uint64_t size = 0;  ///< uncompressed size of the value in bytes
+    std::string top =
+        {};  ///< for kDocument, identifies the root chunk; for kChunks, starts with characters()
+
+    /// Returns the number of characters that the value has if it is UTF-8 text. REQUIRES: the form is kChunks.
+    std::uint64_t characters() const { return load_big<std::uint64_t>(top.data()); }
 
     /// Returns whether the bytes have the length and the prefix of a reference.
     static bool matches(std::string_view bytes) {
@@ -72,5 +76,9 @@ struct ValueReference {
 /// The OIDs of pg_column_compression() and of the internal function that the planner substitutes for it, which takes
 /// the column's stored form as its argument.
 inline constexpr Oid kColumnCompressionFunction = 2121, kStoredCompressionFunction = 15870;
+/// The OIDs of the internal functions that the rule read_value_parts substitutes.
+inline constexpr Oid kStoredByteLengthFunction = 15960, kStoredCharacterLengthFunction = 15961,
+                     kStoredTextSubstringFunction = 15962, kStoredByteSubstringFunction = 15963,
+                     kStoredSizeFunction = 15964;
 
 }  // namespace aerolith

@@ -69,12 +69,13 @@ SpatialQuery spatial_query(SpatialTest test, const Extent& operand) {
     Extent window = operand;
     if (test == kContains && operand.axes == 1) window.high = window.low;
     if (test >= kLeft) {
-        const std::size_t axis = test >= kBelow;
+        const std::size_t axis = test == kBelow || test == kAbove;
+        const bool is_strict = test >= kStrictlyLeft;
         window = all;
-        if (test == kLeft || test == kBelow)
-            window.high[axis] = operand.high[axis];
+        if (test == kLeft || test == kBelow || test == kStrictlyLeft)
+            window.high[axis] = (is_strict ? operand.low : operand.high)[axis];
         else
-            window.low[axis] = operand.low[axis];
+            window.low[axis] = (is_strict ? operand.high : operand.low)[axis];
     }
     if (operand.axes == 2) window = widened_by_steps(window, kToleranceSteps);
     return {window, test == kWithin};

@@ -48,6 +48,8 @@ enum class SpatialTest : std::uint8_t {
     kRight,
     kBelow,  ///< the value starts at or before the end of the operand on the second axis
     kAbove,
+    kStrictlyLeft,  ///< the value starts at or before the start of the operand on the first axis
+    kStrictlyRight,
 };
 
 /// A search of a spatial index. It selects the values whose extent intersects `window`, and also empty values if

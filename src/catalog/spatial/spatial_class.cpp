@@ -88,13 +88,22 @@ Extent shape_extent(Oid type, std::string_view stored) {
 }
 
 using enum SpatialTest;
-constexpr SpatialCall kRangeCalls[] = {
-    {"=", kWithin, kWithin},  {"&&", kOverlaps, kOverlaps}, {"-|-", kOverlaps, kOverlaps},
-    {"~=", kWithin, kWithin}, {"@>", kContains, kWithin},   {"<@", kWithin, kContains},
-    {"<<", kLeft, kRight},    {"&<", kLeft, kRight},        {">>", kRight, kLeft},
-    {"&>", kRight, kLeft},    {"<<|", kBelow, kAbove},      {"&<|", kBelow, kAbove},
-    {"<^", kBelow, kAbove},   {"|>>", kAbove, kBelow},      {"|&>", kAbove, kBelow},
-    {">^", kAbove, kBelow}};
+constexpr SpatialCall kRangeCalls[] = {{"=", kWithin, kWithin},
+                                       {"&&", kOverlaps, kOverlaps},
+                                       {"-|-", kOverlaps, kOverlaps},
+                                       {"~=", kWithin, kWithin},
+                                       {"@>", kContains, kWithin},
+                                       {"<@", kWithin, kContains},
+                                       {"<<", kStrictlyLeft, kStrictlyRight},
+                                       {"&<", kLeft, kRight},
+                                       {">>", kStrictlyRight, kStrictlyLeft},
+                                       {"&>", kRight, kLeft},
+                                       {"<<|", kBelow, kAbove},
+                                       {"&<|", kBelow, kAbove},
+                                       {"<^", kBelow, kAbove},
+                                       {"|>>", kAbove, kBelow},
+                                       {"|&>", kAbove, kBelow},
+                                       {">^", kAbove, kBelow}};
 constexpr SpatialCall kNetworkCalls[] = {{"=", kWithin, kWithin},    {"&&", kOverlaps, kOverlaps},
                                          {">>", kContains, kWithin}, {">>=", kContains, kWithin},
                                          {"<<", kWithin, kContains}, {"<<=", kWithin, kContains}};

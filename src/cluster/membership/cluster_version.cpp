@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 43;
+constexpr std::uint32_t kNewestClusterVersion = 44;
 bool simulates_next_release = false;
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "executor/operators/operators.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/row_spool.h"
+#include "types/large_value.h"
 #include "types/vector.h"
 
 namespace aerolith {
@@ -30,9 +31,10 @@ class JoinMatches {
         if (empty())
             for (const Vector& column : columns)
                 right_.emplace_back(column.type(), column.physical(), capacity_);
-        bytes_ = 0;
+        bytes_ = shared_bytes_;
         for (std::size_t i = 0; i < right_.size(); ++i) {
-            copy_rows(columns[i], 0, rows, right_[i], left_rows_.size());
+            if (!share_large_values(columns[i], rows, right_[i]))
+                copy_rows(columns[i], 0, rows, right_[i], left_rows_.size());
             if (right_[i].physical() == Physical::kBytes) bytes_ += right_[i].bytes_reserved();
         }
         left_rows_.insert(left_rows_.end(), rows, static_cast<std::uint32_t>(left));
@@ -40,22 +42,42 @@ class JoinMatches {
 
     bool empty() const { return left_rows_.empty(); }
     bool is_full() const {
-        return left_rows_.size() + capacity_ / 8 > capacity_ || bytes_ >= kVectorBytes;
+        return left_rows_.size() + capacity_ / 8 > capacity_ ||
+               std::max(bytes_, shared_bytes_) >= kVectorBytes;
     }
     /// Returns the joined rows in the order in which they were added, and empties the collection.
     Chunk take(const Chunk& left) {
         Chunk pairs = select_rows(left, std::exchange(left_rows_, {}));
         std::ranges::move(right_, std::back_inserter(pairs.columns));
         right_.clear();
-        bytes_ = 0;
+        bytes_ = shared_bytes_ = 0;
         return pairs;
     }
 
   private:
+    /// Adds the values without copying them, if they are large. The same right row can match every left row.
+    bool share_large_values(const Vector& from, std::size_t rows, Vector& to) {
+        if (from.physical() != Physical::kBytes || from.decimal_form() || from.wide_form())
+            return false;
+        const VectorView values = from.view();
+        std::size_t bytes = 0;
+        for (std::size_t row = 0; row < rows; ++row)
+            if (!values.is_null(row)) bytes += values.get<std::string_view>(row).size();
+        if (bytes < rows * kLargeValueBytes) return false;
+        for (std::size_t row = 0, at = left_rows_.size(); row < rows; ++row, ++at) {
+            if (values.is_null(row))
+                to.set_null(at);
+            else
+                to.data<std::string_view>()[at] = values.get<std::string_view>(row);
+        }
+        to.keep_alive(from);
+        shared_bytes_ += bytes;
+        return true;
+    }
     std::size_t capacity_;
     Selection left_rows_;
     std::vector<Vector> right_;
-    std::size_t bytes_ = 0;
+    std::size_t bytes_ = 0, shared_bytes_ = 0;
 };
 
 /// Estimated container overhead of an entry, and of each of its vectors.

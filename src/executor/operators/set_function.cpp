@@ -1,3 +1,4 @@
+#include "executor/expression/concealed_errors.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operators.h"
 #include "types/record/record.h"
@@ -85,7 +86,14 @@ class SetFunctionOperator final : public Operator {
             return {};
         }
         CallbackTarget transform([&](const Chunk& chunk) -> Result<bool> {
-            if (node_.is_batched() && chunk.size > 0) return run_batch(chunk, target);
+            if (node_.is_batched() && chunk.size > 0) {
+                Result<std::vector<Vector>> arguments =
+                    evaluate_all(runners_.front().arguments, chunk);
+                if (arguments.ok()) return run_batch(chunk, std::move(*arguments), target);
+                // The target may not need the row that has failed.
+                if (chunk.size == 1 || is_operational_failure(arguments.error()))
+                    return arguments.take_error();
+            }
             for (std::size_t row = 0; row < chunk.size; ++row) {
                 if (!TRY(run_row(chunk, row, target))) return false;
             }
@@ -160,9 +168,9 @@ class SetFunctionOperator final : public Operator {
         return false;
     }
 
-    Result<bool> run_batch(const Chunk& chunk, PushTarget& target) {
+    Result<bool> run_batch(const Chunk& chunk, std::vector<Vector> arguments, PushTarget& target) {
         const Runner& runner = runners_.front();
-        std::vector<Vector> arguments = TRY(evaluate_all(runner.arguments, chunk));
+        std::vector<std::int64_t> ordinals(node_.ordinality ? chunk.size : 0);
         const auto source = runner.item->function->spec->open_batch(
             context_.eval, std::move(arguments), chunk.size);
         for (;;) {
@@ -176,6 +184,11 @@ class SetFunctionOperator final : public Operator {
             Chunk out = chunk;
             out.select(calls);
             std::ranges::move(rows.columns, std::back_inserter(out.columns));
+            if (node_.ordinality) {
+                std::int64_t* numbers =
+                    out.columns.emplace_back(Type{type_oid::kInt8}).data<std::int64_t>();
+                for (const std::uint32_t call : *calls) *numbers++ = ++ordinals[call];
+            }
             if (!TRY(target.push(out))) return false;
         }
     }

@@ -67,6 +67,7 @@ void DocumentParts::add_json_path(std::string_view path) {
 
 void DocumentParts::add(const DocumentPath& path, std::span<const Value> operands) {
     using Kind = DocumentStep::Kind;
+    if (!path.empty() && path[0].kind >= Kind::kPresence) return;
     DocumentParts* at = this;
     for (std::size_t i = 0; i < path.size() && !operands[i].is_null(); ++i) {
         if (path[i].kind == Kind::kMember) {

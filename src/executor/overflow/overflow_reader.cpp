@@ -50,13 +50,21 @@ bool OverflowReader::has_references(const Chunk& rows) const {
 
 Status OverflowReader::read_value(const ValueReference& reference, std::size_t slot,
                                   const Snapshot& snapshot, std::string& out) {
-    ++values_read_;
     StoredPieces pieces(table_, reference.number, transaction_, snapshot, expected_);
-    if (reference.form == ValueReference::Form::kChunks)
-        return pieces.join_chunks(reference.size, out);
-    const auto parts = parts_.find(slot);
-    TRY(join_document(reference.top, parts == parts_.end() ? DocumentParts::whole() : parts->second,
-                      pieces, out));
+    const auto found = parts_.find(slot);
+    const Parts* parts = found == parts_.end() ? nullptr : &found->second;
+    if (reference.form == ValueReference::Form::kDocument &&
+        !(parts && parts->of_chunks.is_reference())) {
+        TRY(join_document(reference.top, parts ? parts->of_documents : DocumentParts::whole(),
+                          pieces, out));
+    } else if (parts && !parts->of_chunks.is_whole()) {
+        TRY(parts->of_chunks.read(parts->type, reference, pieces, out));
+    } else {
+        ++values_read_;
+        out.clear();
+        return pieces.append_range(reference.size, 0, reference.size, out);
+    }
+    values_read_ += pieces.read_so_far() > 0;
     pieces_read_ += pieces.read_so_far();
     return {};
 }
@@ -99,9 +107,15 @@ Result<Chunk> OverflowReader::read_from(const Chunk& rows, std::size_t first, st
 
 std::vector<std::string> OverflowReader::first_keys(const Chunk& rows,
                                                     const Snapshot& snapshot) const {
-    constexpr std::size_t kMaxValueBytes = 4 * kValueChunkBytes;
+    constexpr std::size_t kMaxValueBytes = 512 << 10;
     std::vector<std::uint32_t> slots(slots_.begin(), slots_.end());
     std::erase_if(slots, [&](std::uint32_t slot) { return !has_references(rows, slot); });
+    const auto first_range = [&](const ValueReference& value, std::size_t slot) {
+        const auto parts = parts_.find(slot);
+        return parts == parts_.end()
+                   ? ValueWindow::Range{0, value.size}
+                   : parts->second.of_chunks.first_range(parts->second.type, value);
+    };
     std::vector<std::string> keys;
     for (std::size_t row = 0; row < rows.size; ++row)
         for (const std::uint32_t slot : slots) {
@@ -110,10 +124,15 @@ std::vector<std::string> OverflowReader::first_keys(const Chunk& rows,
                 continue;
             const auto value = ValueReference::decode(stored.get<std::string_view>(row));
             const StoredPieces pieces(table_, value.number, transaction_, snapshot);
+            if (const auto parts = parts_.find(slot);
+                parts != parts_.end() && parts->second.of_chunks.is_reference())
+                continue;
             if (value.form != ValueReference::Form::kChunks)
                 keys.push_back(pieces.key_of(value.top));
-            else if (value.size <= kMaxValueBytes)
-                for (const std::string& name : StoredPieces::chunk_names(value.size))
+            else if (const auto [begin, end] = first_range(value, slot);
+                     begin < end && end - begin <= kMaxValueBytes)
+                for (const std::string& name :
+                     StoredPieces::chunk_names(end, begin / kValueChunkBytes))
                     keys.push_back(pieces.key_of(name));
         }
     return keys;

@@ -2,7 +2,7 @@
 
 #include <boost/container/small_vector.hpp>
 
-#include "executor/overflow/stored_pieces.h"
+#include "executor/overflow/value_window.h"
 #include "executor/rows/table_format.h"
 
 namespace aerolith {
@@ -18,15 +18,21 @@ class OverflowReader {
 
     /// Stops loading the out-of-line values of the chunk column `slot`, which then keeps its references.
     void skip(std::size_t slot);
-    /// From now on, loads only these `parts` of the jsonb documents in the chunk column `slot`.
-    void want(std::size_t slot, DocumentParts parts) { parts_[slot] = std::move(parts); }
+    /// The needed parts of the values of one column, for each form in which a value can be stored.
+    struct Parts {
+        Type type;
+        DocumentParts of_documents = {};
+        ValueWindow of_chunks = {};
+    };
+    /// From now on, loads only these `parts` of the values in the chunk column `slot`.
+    void want(std::size_t slot, Parts parts) { parts_[slot] = std::move(parts); }
 
     /// Returns true if the chunk column `slot` has references to out-of-line values that read() would load.
     bool has_references(const Chunk& rows, std::size_t slot) const;
     bool has_references(const Chunk& rows) const;
     /// Returns the number of out-of-line values read so far.
     std::uint64_t values_read() const { return values_read_; }
-    /// Returns the number of pieces of large jsonb documents read so far.
+    /// Returns the number of pieces of jsonb documents, and of chunks of partly read values, read so far.
     std::uint64_t pieces_read() const { return pieces_read_; }
 
     /// Receives a batch of the rows, starting at row `first`. Returns false to stop.
@@ -52,7 +58,7 @@ class OverflowReader {
     const RelationDescriptor& table_;
     Transaction& transaction_;
     boost::container::small_vector<std::uint32_t, 8> slots_;  // slots that can hold references
-    std::map<std::size_t, DocumentParts> parts_;              // by slot; absent: the whole document
+    std::map<std::size_t, Parts> parts_;                      // by slot; absent: the whole value
     ExpectedPieces* expected_ = nullptr;                      // during read()
     std::uint64_t values_read_ = 0, pieces_read_ = 0;
 };

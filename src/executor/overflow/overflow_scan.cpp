@@ -1,5 +1,7 @@
 #include "executor/overflow/overflow_scan.h"
 
+#include "executor/expression/concealed_errors.h"
+
 namespace aerolith {
 
 OverflowScan::OverflowScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
@@ -21,15 +23,22 @@ bool OverflowScan::reads_references(const Expr& condition, const Chunk& rows) co
     return looks;
 }
 
-/// Determines the needed document parts from the current parameter values.
+/// Determines the needed parts from the current parameter values.
 Status OverflowScan::choose_parts() {
     for (const auto& [slot, paths] : scan_.parts) {
-        DocumentParts parts;
+        OverflowReader::Parts parts{scan_.types[slot]};
         for (const DocumentPath& path : paths) {
             std::vector<Value> operands;
-            for (const DocumentStep& step : path)
-                operands.push_back(TRY(evaluate_scalar(*step.operand, context_)));
-            parts.add(path, operands);
+            for (const DocumentStep& step : path) {
+                Result<Value> operand = evaluate_scalar(*step.operand, context_);
+                if (!operand.ok() && is_operational_failure(operand.error()))
+                    return operand.take_error();
+                // The expression raises the error itself, if a row reaches it.
+                operands.push_back(operand.ok() ? std::move(*operand)
+                                                : Value::null(step.operand->type));
+            }
+            parts.of_documents.add(path, operands);
+            parts.of_chunks.add(path, operands);
         }
         reader_.want(slot, std::move(parts));
     }

@@ -5,6 +5,7 @@
 #include "common/stop_point.h"
 #include "executor/overflow/compression.h"
 #include "storage/segments/row_shape.h"
+#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
@@ -138,6 +139,7 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
         reference.top = pieces->top;
     } else {
         TRY(write_chunks(value, reference));
+        append_big<std::uint64_t>(reference.top, count_characters(value));
     }
     return std::optional(std::move(reference));
 }

@@ -36,6 +36,7 @@ StoredPieces::StoredPieces(const RelationDescriptor& table, std::uint64_t number
 
 Status StoredPieces::append(std::string_view name, std::string& out) {
     stop_point();
+    ++reads_;
     const std::string key = key_of(name);
     if (next_expected_ < expected_.size() && expected_[next_expected_] == key) ++next_expected_;
     auto next_keys = std::span<const std::string_view>(expected_views_).subspan(next_expected_);
@@ -58,23 +59,31 @@ Result<std::string_view> StoredPieces::piece(std::string_view name) {
     return std::string_view(read_.back());
 }
 
-std::vector<std::string> StoredPieces::chunk_names(std::uint64_t size) {
-    std::vector<std::string> names((size + kValueChunkBytes - 1) / kValueChunkBytes);
-    for (std::uint32_t position = 0; position < names.size(); ++position)
-        append_big(names[position], position);
+std::vector<std::string> StoredPieces::chunk_names(std::uint64_t size, std::uint64_t first) {
+    std::vector<std::string> names((size + kValueChunkBytes - 1) / kValueChunkBytes - first);
+    for (std::size_t i = 0; i < names.size(); ++i)
+        append_big(names[i], static_cast<std::uint32_t>(first + i));
     return names;
 }
 
-Status StoredPieces::join_chunks(std::uint64_t size, std::string& out) {
-    const std::vector<std::string> names = chunk_names(size);
+Status StoredPieces::append_range(std::uint64_t size, std::uint64_t begin, std::uint64_t end,
+                                  std::string& out) {
+    end = std::min(end, size);
+    if (begin >= end) return {};
+    const std::uint64_t first = begin / kValueChunkBytes;
+    const std::vector<std::string> names = chunk_names(end, first);
     TRY(expect(std::vector<std::string_view>(names.begin(), names.end())));
-    out.clear();
-    out.reserve(size);
+    const std::size_t start = out.size();
+    const std::uint64_t bytes =
+        std::min(size - first * kValueChunkBytes, names.size() * kValueChunkBytes);
+    out.reserve(start + bytes);
     for (const std::string& name : names) TRY(append(name, out));
-    if (out.size() == size) return {};
-    return error(SqlState::kDataCorrupted,
-                 "a large value of table \"{}\" has {} bytes instead of {}", table_.name,
-                 out.size(), size);
+    if (out.size() - start != bytes)
+        return error(SqlState::kDataCorrupted,
+                     "chunks of a large value of table \"{}\" have {} bytes instead of {}",
+                     table_.name, out.size() - start, bytes);
+    out.erase(start, begin % kValueChunkBytes).resize(start + (end - begin));
+    return {};
 }
 
 Status StoredPieces::expect(std::span<const std::string_view> names) {

@@ -19,7 +19,7 @@ namespace aerolith {
 // compression.h describes frames. A key has the same content at all times: a changed value gets a new number, except
 // for a document, whose pieces are named by their content. Values share no keys.
 
-inline constexpr std::size_t kValueChunkBytes = 128 * 1024;
+inline constexpr std::size_t kValueChunkBytes = 32 * 1024;
 /// A jsonb value of this size or more is stored as a tree of pieces.
 inline constexpr std::size_t kLargeDocumentBytes = 32 * 1024;
 
@@ -47,13 +47,14 @@ class StoredPieces final : public PieceSource {
     Result<std::string_view> piece(std::string_view name) override;
     Status expect(std::span<const std::string_view> names) override;
     std::string key_of(std::string_view name) const { return std::string(prefix_) += name; }
-    /// Returns the number of calls of piece().
-    std::size_t read_so_far() const { return read_.size(); }
+    /// Returns the number of chunks and pieces that have been read.
+    std::size_t read_so_far() const { return reads_; }
 
-    /// Returns the key suffixes of the chunks of an out-of-line value of `size` bytes, in order.
-    static std::vector<std::string> chunk_names(std::uint64_t size);
-    /// Replaces `out` with a value of `size` bytes that is stored in chunks.
-    Status join_chunks(std::uint64_t size, std::string& out);
+    /// Returns the key suffixes of the chunks of an out-of-line value of `size` bytes, in order, from the chunk `first` on.
+    static std::vector<std::string> chunk_names(std::uint64_t size, std::uint64_t first = 0);
+    /// Appends the bytes in [begin, end) of a value of `size` bytes that is stored in chunks, as far as it has them.
+    Status append_range(std::uint64_t size, std::uint64_t begin, std::uint64_t end,
+                        std::string& out);
 
   private:
     Status append(std::string_view name, std::string& out);
@@ -68,7 +69,7 @@ class StoredPieces final : public PieceSource {
     ReadBatcher batcher_;
     std::vector<std::string> expected_;  // the keys of the last call of expect()
     std::vector<std::string_view> expected_views_;
-    std::size_t next_expected_ = 0;
+    std::size_t next_expected_ = 0, reads_ = 0;
 };
 
 }  // namespace aerolith

@@ -15,8 +15,8 @@ class QueryReader {
     /// Returns the cached result of TsQuery::lexemes().
     const std::vector<const QueryNode*>& terms() const { return terms_; }
 
-    /// Decodes an encoded tsvector into found(). If `counts` is true, also computes length(). Otherwise it may stop
-    /// after the last lexeme that the query uses.
+    /// Decodes an encoded tsvector into found(). If `counts` is true, also computes length(), for which it reads
+    /// all lexemes.
     Status read(std::string_view vector, bool counts = false);
     /// Returns a subset of the last tsvector that includes all lexemes that the query uses.
     const TsVector& found() const { return found_; }
@@ -30,8 +30,7 @@ class QueryReader {
     std::string_view bytes_;
     TsQuery query_;
     std::vector<const QueryNode*> terms_;
-    std::array<bool, 256> may_begin_{};  // indexed by a lexeme's first byte
-    unsigned char last_begin_ = 0;
+    std::vector<QueryNode> wanted_;  // the terms, each as a prefix if any of its nodes is one
     TsVector found_;
     std::size_t lexemes_ = 0, length_ = 0;
 };

@@ -2,6 +2,7 @@
 #include "common/number_spelling.h"
 #include "functions/families.h"
 #include "functions/json/json_text_iterator.h"
+#include "functions/member_rows.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
@@ -156,12 +157,9 @@ constexpr FunctionSpec kJsonTextFunctions[] = {
 enum class JsonPart : std::uint8_t { kElements, kElementTexts, kKeys, kEach, kEachText };
 
 template <JsonPart part>
-class JsonSetSource final : public SetSource {
+class JsonMembers {
   public:
-    explicit JsonSetSource(std::string_view json) : json_(json), parts_(json_) {}
-
-    static Result<std::unique_ptr<SetSource>> open(EvalContext&, std::span<const Value> arguments) {
-        std::string_view json = arguments[0].as<std::string_view>();
+    Status start(std::string_view json) {
         constexpr bool kWantsArray = part == JsonPart::kElements || part == JsonPart::kElementTexts;
         constexpr std::string_view kName = part == JsonPart::kElements ? "json_array_elements"
                                            : part == JsonPart::kElementTexts
@@ -181,23 +179,22 @@ class JsonSetSource final : public SetSource {
                          is_array(json) ? "an array as an object" : "a scalar");
         }
         if (part != JsonPart::kElements) TRY(check_json_strings(json));
-        return std::unique_ptr<SetSource>(new JsonSetSource(json));
+        parts_.emplace(json);
+        return {};
     }
 
-    Status next(EvalContext&, Chunk& out) override {
-        while (out.size < kVectorSize && parts_.next()) {
-            if constexpr (part == JsonPart::kElements)
-                set(out.columns[0], out.size, parts_.value());
-            else if constexpr (part == JsonPart::kElementTexts)
-                TRY(set_text(out.columns[0], out.size, parts_.value()));
-            else
-                set(out.columns[0], out.size, parts_.key());
-            if constexpr (part == JsonPart::kEach) set(out.columns[1], out.size, parts_.value());
-            if constexpr (part == JsonPart::kEachText)
-                TRY(set_text(out.columns[1], out.size, parts_.value()));
-            ++out.size;
-        }
-        return {};
+    Result<bool> next(Chunk& out) {
+        if (!parts_->next()) return false;
+        if constexpr (part == JsonPart::kElements)
+            set(out.columns[0], out.size, parts_->value());
+        else if constexpr (part == JsonPart::kElementTexts)
+            TRY(set_text(out.columns[0], out.size, parts_->value()));
+        else
+            set(out.columns[0], out.size, parts_->key());
+        if constexpr (part == JsonPart::kEach) set(out.columns[1], out.size, parts_->value());
+        if constexpr (part == JsonPart::kEachText)
+            TRY(set_text(out.columns[1], out.size, parts_->value()));
+        return true;
     }
 
   private:
@@ -212,8 +209,7 @@ class JsonSetSource final : public SetSource {
             column.set_null(row);
         return {};
     }
-    std::string json_;
-    JsonTextIterator parts_;
+    std::optional<JsonTextIterator> parts_;
 };
 
 using JsonColumn = std::pair<std::string_view, Oid>;
@@ -227,26 +223,26 @@ constexpr SetFunctionSpec kJsonTextSets[] = {
      .signature = "json_array_elements(json) -> setof json",
      .summary = "Expands a JSON array into one row per element.",
      .columns = kJsonElements,
-     .open = JsonSetSource<JsonPart::kElements>::open},
+     .open_batch = MemberRows<JsonMembers<JsonPart::kElements>>::open},
     {.oid = 3969,
      .signature = "json_array_elements_text(json) -> setof text",
      .summary = "Expands a JSON array into one row per element, as text.",
      .columns = kJsonElementTexts,
-     .open = JsonSetSource<JsonPart::kElementTexts>::open},
+     .open_batch = MemberRows<JsonMembers<JsonPart::kElementTexts>>::open},
     {.oid = 3957,
      .signature = "json_object_keys(json) -> setof text",
      .summary = "Returns one row for each key of a JSON object.",
-     .open = JsonSetSource<JsonPart::kKeys>::open},
+     .open_batch = MemberRows<JsonMembers<JsonPart::kKeys>>::open},
     {.oid = 3958,
      .signature = "json_each(json) -> setof record",
      .summary = "Expands a JSON object into key/value rows.",
      .columns = kJsonEach,
-     .open = JsonSetSource<JsonPart::kEach>::open},
+     .open_batch = MemberRows<JsonMembers<JsonPart::kEach>>::open},
     {.oid = 3959,
      .signature = "json_each_text(json) -> setof record",
      .summary = "Expands a JSON object into key/value rows, with the values as text.",
      .columns = kJsonEachText,
-     .open = JsonSetSource<JsonPart::kEachText>::open},
+     .open_batch = MemberRows<JsonMembers<JsonPart::kEachText>>::open},
 };
 
 }  // namespace

@@ -12,6 +12,8 @@ namespace aerolith {
 namespace {
 
 /// Implements pg_column_size: the type's length if it is fixed, otherwise the data plus PostgreSQL's varlena header.
+/// With `is_stored`, a value can be a ValueReference; see the rule read_value_parts.
+template <bool is_stored>
 Status column_size(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                    Vector& out) {
     const TypeInfo& info = type_info(arguments[0].type().oid);
@@ -22,8 +24,10 @@ Status column_size(EvalContext&, std::span<const Vector> arguments, std::size_t 
         }
         std::int64_t size = info.length;
         if (info.length < 0) {
-            auto bytes =
-                static_cast<std::int64_t>(arguments[0].at(row).as<std::string_view>().size());
+            const auto value = arguments[0].at(row).as<std::string_view>();
+            const auto bytes = static_cast<std::int64_t>(is_stored && ValueReference::matches(value)
+                                                             ? ValueReference::decode(value).size
+                                                             : value.size());
             size = bytes + (bytes < 127 ? 1 : 4);
         }
         out.set(row, Datum::of<std::int32_t>(static_cast<std::int32_t>(size)));
@@ -159,8 +163,10 @@ Status overlaps(EvalContext&, std::span<const Vector> arguments, std::size_t cou
 }
 
 constexpr FunctionSpec kSmallFunctions[] = {
-    stable(function(1269, "pg_column_size(\"any\") -> integer", column_size,
+    stable(function(1269, "pg_column_size(\"any\") -> integer", column_size<false>,
                     "Number of bytes used to store a value.", {"SELECT pg_column_size(1)", "4"})),
+    internal(kStoredSizeFunction, "aerolith.stored_column_size(\"any\") -> integer",
+             column_size<true>),
     stable(function(kColumnCompressionFunction, "pg_column_compression(\"any\") -> text",
                     compression_in_memory,
                     "Compression method of a stored value, or null if it is not compressed.",

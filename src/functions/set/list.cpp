@@ -3,7 +3,7 @@
 #include "functions/datetime/fields.h"
 #include "functions/datetime/zone_arithmetic.h"
 #include "functions/families.h"
-#include "functions/function.h"
+#include "functions/member_rows.h"
 #include "functions/text/regex_search.h"
 #include "functions/text/text_functions.h"
 #include "types/array/array.h"
@@ -233,18 +233,24 @@ class ReadyRows final : public SetSource {
     std::size_t at_ = 0;
 };
 
-Opened unnest(EvalContext&, std::span<const Value> arguments) {
-    ArrayView array(arguments[0].as<std::string_view>());
-    auto rows = std::make_unique<ReadyRows>(array.element_type());
-    Type type{array.element_type(), -1};
-    ArrayView::Cursor cursor = array.elements();
-    while (cursor.next()) {
-        rows->rows.push_back(
-            cursor.is_null() ? Value::null(type)
-                             : Value::from(type, array.element_info().physical, cursor.datum()));
+class ArrayElements {
+  public:
+    Status start(std::string_view array) {
+        cursor_ = ArrayView(array).elements();
+        return {};
     }
-    return std::unique_ptr<SetSource>(std::move(rows));
-}
+    Result<bool> next(Chunk& out) {
+        if (!cursor_->next()) return false;
+        if (cursor_->is_null())
+            out.columns[0].set_null(out.size);
+        else
+            out.columns[0].set(out.size, cursor_->datum());
+        return true;
+    }
+
+  private:
+    std::optional<ArrayView::Cursor> cursor_;
+};
 
 Opened unnest_ranges(EvalContext&, std::span<const Value> arguments) {
     const Multirange all = load_multirange(arguments[0].as<std::string_view>());
@@ -329,9 +335,11 @@ constexpr SetFunctionSpec kSetFunctions[] = {
     set_function(15811,
                  "generate_series(timestamptz, timestamptz, interval, text) -> setof timestamptz",
                  TimestampSeries<true>::open, kSeries),
-    set_function(2331, "unnest(anyarray) -> setof anyelement", unnest,
-                 "Expands an array into one row per element.",
-                 {"SELECT sum(x) FROM unnest(ARRAY[1,2]) x", "3"}),
+    {.oid = 2331,
+     .signature = "unnest(anyarray) -> setof anyelement",
+     .summary = "Expands an array into one row per element.",
+     .example = {"SELECT sum(x) FROM unnest(ARRAY[1,2]) x", "3"},
+     .open_batch = MemberRows<ArrayElements>::open},
     set_function(1293, "unnest(anymultirange) -> setof anyrange", unnest_ranges,
                  "Expands a multirange into one row per range.",
                  {"SELECT count(*) FROM unnest('{[1,2),[3,4)}'::int4multirange)", "2"}),

@@ -26,11 +26,12 @@ std::string rows_of(std::string_view name,
         }
         if (!fits) continue;
         TestContext context(test_settings());
-        auto source = candidate->spec->open(context, arguments);
+        auto source = open_set(*candidate, context, arguments);
         if (!source.ok()) return source.error().message();
         std::string shown;
-        Chunk chunk;
+        const Oid element = type_info(types[0]).element;
         while (true) {
+            Chunk chunk{{Vector(Type{element == kInvalidOid ? types[0] : element})}, 0};
             Status status = (*source)->next(context, chunk);
             if (!status.ok()) return status.error().message();
             if (chunk.size == 0) return shown;

@@ -5,6 +5,7 @@
 #include "functions/text/text_functions.h"
 #include "functions/text/trimming.h"
 #include "functions/vectorise.h"
+#include "types/large_value.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -52,19 +53,6 @@ std::int32_t bit_length(std::string_view text) {
     return static_cast<std::int32_t>(text.size() * 8);
 }
 
-/// Returns the characters at the 1-based positions [start, end). As in SQL's substring, positions before the first
-/// character count but yield nothing.
-std::string_view characters_between(std::string_view text, std::int64_t start, std::int64_t end) {
-    start = std::max<std::int64_t>(start, 1);
-    if (end <= start) return {};
-    bool ascii = is_ascii(text);
-    auto offset = [&](std::int64_t characters) {
-        std::size_t count = static_cast<std::size_t>(characters);
-        return ascii ? std::min(count, text.size()) : character_offset(text, count);
-    };
-    std::size_t from = offset(start - 1);
-    return text.substr(from, offset(end - 1) - from);
-}
 std::string_view substring_from(std::string_view text, std::int32_t start) {
     return characters_between(text, start, std::int64_t{1} << 40);
 }
@@ -84,6 +72,25 @@ Result<std::string_view> byte_substring(std::string_view bytes, std::int32_t sta
     return bytes.substr(static_cast<std::size_t>(from - 1), static_cast<std::size_t>(end - from));
 }
 
+// The rule read_value_parts calls these on a column in its stored form, which is a ValueReference or the value itself.
+
+std::int32_t stored_byte_length(std::string_view stored) {
+    return static_cast<std::int32_t>(
+        ValueReference::matches(stored) ? ValueReference::decode(stored).size : stored.size());
+}
+std::int32_t stored_character_length(std::string_view stored) {
+    return ValueReference::matches(stored)
+               ? static_cast<std::int32_t>(ValueReference::decode(stored).characters())
+               : character_length(stored);
+}
+/// For a value that is stored out of line, the scan has read the result as `part`.
+template <auto substring_of>
+Result<std::string_view> stored_substring(std::string_view stored, std::string_view part,
+                                          std::int32_t start, std::int32_t length) {
+    if (ValueReference::matches(stored) && length >= 0) return part;
+    return substring_of(stored, start, length);
+}
+
 std::string_view left_part(std::string_view text, std::int32_t count) {
     if (count >= 0) return text.substr(0, character_offset(text, static_cast<std::size_t>(count)));
     std::int64_t keep = static_cast<std::int64_t>(count_characters(text)) + count;
@@ -91,9 +98,11 @@ std::string_view left_part(std::string_view text, std::int32_t count) {
                      : text.substr(0, character_offset(text, static_cast<std::size_t>(keep)));
 }
 std::string_view right_part(std::string_view text, std::int32_t count) {
-    std::int64_t have = static_cast<std::int64_t>(count_characters(text));
-    std::int64_t skip = count >= 0 ? std::max<std::int64_t>(have - count, 0) : -std::int64_t{count};
-    return text.substr(character_offset(text, static_cast<std::size_t>(skip)));
+    if (count < 0)
+        return text.substr(character_offset(text, static_cast<std::size_t>(-std::int64_t{count})));
+    std::size_t start = text.size();
+    while (count > 0 && start > 0) count -= !is_continuation(text[--start]);
+    return text.substr(start);
 }
 
 std::int32_t position_of(std::string_view text, std::string_view part) {
@@ -318,6 +327,16 @@ Status set_byte(std::string_view bytes, std::int32_t at, std::int32_t value, std
 constexpr FunctionSpec kTextFunctions[] = {
     internal(1258, "textcat(text, text) -> text", vectorise<concatenate>),
     internal(2011, "byteacat(bytea, bytea) -> bytea", vectorise<concatenate>),
+    internal(kStoredByteLengthFunction, "aerolith.stored_octet_length(bytea) -> integer",
+             vectorise<stored_byte_length>),
+    internal(kStoredCharacterLengthFunction, "aerolith.stored_length(text) -> integer",
+             vectorise<stored_character_length>),
+    internal(kStoredTextSubstringFunction,
+             "aerolith.stored_substring(text, text, integer, integer) -> text",
+             vectorise<stored_substring<substring>>),
+    internal(kStoredByteSubstringFunction,
+             "aerolith.stored_substring(bytea, bytea, integer, integer) -> bytea",
+             vectorise<stored_substring<byte_substring>>),
     function(1317, "length(text) -> integer", vectorise<character_length>,
              "Number of characters in a string.", {"SELECT length('jösé')", "4"}),
     function(1318, "length(character) -> integer", vectorise<padded_length>,

@@ -11,10 +11,51 @@ namespace {
 
 // The kind-specific fields of each plan node, after kind, types and children. `input` is the child's slot types.
 
+/// Writes the slot and the length of each path, and then the steps of all paths.
+void serialize_parts(PlanWriter& archive, const PhysicalScan& scan) {
+    std::vector<std::uint32_t> slots, lengths;
+    for (const auto& [slot, paths] : scan.parts)
+        for (const DocumentPath& path : paths) {
+            slots.push_back(static_cast<std::uint32_t>(slot));
+            lengths.push_back(static_cast<std::uint32_t>(path.size()));
+        }
+    archive(slots, lengths);
+    for (const auto& [slot, paths] : scan.parts)
+        for (const DocumentPath& path : paths)
+            for (const DocumentStep& step : path) archive(step.kind, step.operand->clone());
+}
+
+bool is_valid_step(DocumentStep::Kind kind, const Expr& operand) {
+    using enum DocumentStep::Kind;
+    const bool is_bytes = physical_of_type(operand.type.oid) == Physical::kBytes;
+    return is_plain_operand(operand) && kind <= kSubstring &&
+           (kind >= kPresence || is_bytes ||
+            (kind == kMember && operand.type.oid == type_oid::kInt4));
+}
+
+void serialize_parts(PlanReader& archive, PhysicalScan& scan) {
+    std::vector<std::uint32_t> slots, lengths;
+    archive(slots, lengths);
+    if (slots.size() != lengths.size() ||
+        std::ranges::any_of(slots, [&](std::uint32_t slot) { return slot >= scan.output.size(); }))
+        archive.fail();
+    for (std::size_t i = 0; i < slots.size() && !archive.failed(); ++i) {
+        DocumentPath& path = scan.parts[slots[i]].emplace_back();
+        while (path.size() < lengths[i]) {
+            DocumentStep::Kind kind{};
+            ExprPtr operand;
+            archive(kind, operand);
+            if (archive.failed() || !is_valid_step(kind, *operand)) return archive.fail();
+            path.push_back({kind, std::move(operand)});
+        }
+    }
+}
+
 template <class Archive, class Scan>
 void serialize_scan(Archive& archive, Scan& scan) {
     Oid index = scan.index ? scan.index->oid : kInvalidOid;
     archive(scan.table, index, scan.index_only, scan.output, scan.filter, scan.unread);
+    serialize_parts(archive, scan);
     if constexpr (Archive::kReads) {
         scan.index = archive.failed() ? nullptr : scan.table->find_index(index);
         if ((index != kInvalidOid || scan.index_only) && !scan.index) archive.fail();
@@ -49,12 +90,13 @@ void serialize_set_function(Archive& archive, Rows& node) {
     if constexpr (Archive::kReads) {
         SetFunctionItem& item = node.items.emplace_back();
         Oid function = kInvalidOid;
-        archive(function, item.arguments);
+        archive(function, item.arguments, node.ordinality);
         item.function = Registry::instance().set(function);
-        for (std::size_t i = node.child().types.size(); i < node.types.size(); ++i)
+        for (std::size_t i = node.child().types.size(); i + node.ordinality < node.types.size();
+             ++i)
             item.columns.push_back({.type = node.types[i]});
     } else {
-        archive(node.items[0].function->spec->oid, node.items[0].arguments);
+        archive(node.items[0].function->spec->oid, node.items[0].arguments, node.ordinality);
     }
 }
 
@@ -152,6 +194,7 @@ bool is_valid_node(const PhysicalNode& node) {
             const auto& rows = static_cast<const PhysicalSetFunction&>(node);
             std::vector<Type> types = node.child().types;
             for (const OutputColumn& column : rows.items[0].columns) types.push_back(column.type);
+            if (rows.ordinality) types.push_back({type_oid::kInt8});
             return rows.is_batched() && !rows.items[0].columns.empty() &&
                    same_form(node.types, types);
         }

@@ -2,17 +2,11 @@
 
 #include <algorithm>
 
+#include "planner/logical/comparisons.h"
+#include "types/large_value.h"
+
 namespace aerolith {
 namespace {
-
-bool is_plain_operand(const Expr& expr) {
-    if (expr.kind == ExprKind::kConstant || expr.kind == ExprKind::kParameter) return true;
-    const bool prints_integer =
-        expr.kind == ExprKind::kInOut && expr.children[0]->type.oid == type_oid::kInt4;
-    return (prints_integer || expr.kind == ExprKind::kArray || expr.kind == ExprKind::kRelabel) &&
-           std::ranges::all_of(expr.children,
-                               [](const ExprPtr& child) { return is_plain_operand(*child); });
-}
 
 std::optional<DocumentStep::Kind> document_step_of(const Expr& call) {
     if (call.kind != ExprKind::kFunction || call.children.size() < 2 ||
@@ -28,7 +22,64 @@ std::optional<DocumentStep::Kind> document_step_of(const Expr& call) {
     return std::nullopt;
 }
 
+/// Returns whether the call is = or <> of text or bytea, for which values of different lengths differ.
+bool compares_bytes(const Expr& call) {
+    return is_call_of(call, 67) || is_call_of(call, 157) || is_call_of(call, 1948) ||
+           is_call_of(call, 1953);
+}
+
+bool reads_outline(const Expr& call) {
+    // array_ndims, array_dims, array_lower, array_upper, array_length, cardinality, jsonb_array_length, jsonb_typeof and
+    // length(tsvector)
+    constexpr Oid kFunctions[] = {748, 747, 2091, 2092, 2176, 3179, 3207, 3210, 3711};
+    return call.kind == ExprKind::kFunction &&
+           std::ranges::count(kFunctions, call.call().function->spec->oid) > 0;
+}
+
 }  // namespace
+
+bool is_plain_operand(const Expr& expr) {
+    if (expr.kind == ExprKind::kConstant || expr.kind == ExprKind::kParameter) return true;
+    const bool prints_integer =
+        expr.kind == ExprKind::kInOut && expr.children[0]->type.oid == type_oid::kInt4;
+    const bool is_pure_call = expr.kind == ExprKind::kFunction && !expr.call().function->routine &&
+                              expr.call().function->spec->volatility == Volatility::kImmutable;
+    return (prints_integer || is_pure_call || expr.kind == ExprKind::kArray ||
+            expr.kind == ExprKind::kRelabel) &&
+           std::ranges::all_of(expr.children, [](const ExprPtr& child) {
+               return child->type.oid < kFirstUserOid && is_plain_operand(*child);
+           });
+}
+
+DocumentPath step_without_operand(DocumentStep::Kind kind) {
+    return {{kind, make_constant(Value::int4(0))}};
+}
+
+std::optional<DocumentUse> large_value_use(const Expr& expr) {
+    using enum DocumentStep::Kind;
+    if (expr.children.empty() || !expr.children[0]) return std::nullopt;
+    const Expr& value = strip_relabels(*expr.children[0]);
+    if (value.kind != ExprKind::kColumn || !may_be_large(value.type)) return std::nullopt;
+    DocumentUse use{value.column(), {}};
+    const std::span<const ExprPtr> operands = std::span(expr.children).subspan(1);
+    if (expr.kind == ExprKind::kIsNull || expr.kind == ExprKind::kIsNotNull) {
+        // The test of a row depends on its fields, and a vector can convert its numerics.
+        const TypeInfo& type = type_info(base_type(value.type).oid);
+        if (type.kind != 'b' || type.oid == type_oid::kNumeric) return std::nullopt;
+        use.path = step_without_operand(kPresence);
+    } else if (reads_outline(expr)) {
+        use.path = step_without_operand(kOutline);
+        for (const ExprPtr& operand : operands) use.others.push_back(operand.get());
+    } else if (compares_bytes(expr) && is_plain_operand(*operands[0])) {
+        use.path = {{DocumentStep::Kind::kOutline, operands[0]->clone()}};
+    } else if (expr.kind == ExprKind::kSubscript && operands.size() == (expr.get<bool>() ? 2 : 1) &&
+               is_plain_operand(*operands.front()) && is_plain_operand(*operands.back())) {
+        use.path = {{kElements, operands.front()->clone()}, {kElements, operands.back()->clone()}};
+    } else {
+        return std::nullopt;
+    }
+    return use;
+}
 
 std::optional<DocumentUse> document_use(const Expr& expr) {
     DocumentUse use{};

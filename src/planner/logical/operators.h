@@ -146,7 +146,7 @@ struct LogicalScan : LogicalOpOf<LogicalScan, LogicalKind::kScan> {
     std::shared_ptr<const Expr> partition_condition;
     /// The columns that only the filter right above the scan reads.
     std::set<ColumnId> filter_columns;
-    /// For each jsonb column of which only some nested values are read: the paths to those values.
+    /// For each column of whose large values only parts are read: the paths to those parts.
     std::map<ColumnId, std::vector<DocumentPath>> parts;
     /// The columns whose large out-of-line values (as with TOAST) are not loaded; the scan returns references to them.
     std::set<ColumnId> unread;

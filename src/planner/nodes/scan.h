@@ -78,8 +78,7 @@ struct PhysicalScan : PhysicalNode {
     const IndexDescriptor* nearest_index = nullptr;
     /// A condition that reads no slots. If it is not true, no row can match and the scan is skipped. May be null.
     ExprPtr gate;
-    /// For each output slot with a large jsonb document: the paths of the only nested values that must be read. Not
-    /// sent to other nodes with the plan.
+    /// For each output slot with large values: the paths of the only parts that must be read.
     std::map<std::size_t, std::vector<DocumentPath>> parts;
     /// The output slots whose large out-of-line values are not loaded. A scan with such slots is sent to other
     /// nodes only without its parents.

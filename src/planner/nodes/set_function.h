@@ -11,7 +11,7 @@ struct PhysicalSetFunction : PhysicalNode {
     /// Returns whether the node has a single function that can be called for many child rows at once.
     bool is_batched() const {
         return !children.empty() && items.size() == 1 && items[0].function &&
-               items[0].function->spec->open_batch && !ordinality && !items[0].unpacks_records() &&
+               items[0].function->spec->open_batch && !items[0].unpacks_records() &&
                std::ranges::none_of(items[0].arguments,
                                     [](const ExprPtr& argument) { return is_volatile(*argument); });
     }

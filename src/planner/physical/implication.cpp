@@ -77,8 +77,9 @@ bool relation_implies(Relation given, Relation wanted, int order) {
     }
 }
 
+constexpr std::size_t kMaxPairs = 10000;
+
 bool test_implies(const ConstantTest& given, const ConstantTest& wanted) {
-    constexpr std::size_t kMaxPairs = 10000;
     if (!same_expr(*given.operand, *wanted.operand) ||
         given.values.size() * wanted.values.size() > kMaxPairs)
         return false;
@@ -96,6 +97,18 @@ bool test_implies(const ConstantTest& given, const ConstantTest& wanted) {
         });
     return std::ranges::all_of(given.values, [&](const Value& a) {
         return is_wanted([&](const Value& b) { return pair_implies(a, b); });
+    });
+}
+
+/// Returns whether each value of a condition such as `x = ANY (...)` implies one of the arms of an OR.
+bool list_implies_arm(const Expr& condition, const std::vector<ExprPtr>& arms) {
+    const std::optional<ConstantTest> list = constant_test(condition);
+    if (!list || list->for_all || list->values.size() * arms.size() > kMaxPairs) return false;
+    return std::ranges::all_of(list->values, [&](const Value& value) {
+        return std::ranges::any_of(arms, [&](const ExprPtr& arm) {
+            const std::optional<ConstantTest> wanted = constant_test(*arm);
+            return wanted && test_implies({list->operand, list->kind, {value}}, *wanted);
+        });
     });
 }
 
@@ -161,7 +174,9 @@ bool implies(const ConditionList& conditions, const Expr& predicate) {
     if (predicate.kind == ExprKind::kOr && std::ranges::any_of(predicate.children, is_implied))
         return true;
     return std::ranges::any_of(conditions, [&](const Expr* condition) {
-        // The arms of an OR in the predicate were tried above; only an OR can imply more.
+        // The arms of an OR in the predicate were tried above; only a list or an OR can imply more.
+        if (predicate.kind == ExprKind::kOr && condition->kind == ExprKind::kAnyAll)
+            return list_implies_arm(*condition, predicate.children);
         return (predicate.kind != ExprKind::kOr || condition->kind == ExprKind::kOr) &&
                condition_implies(*condition, predicate);
     });

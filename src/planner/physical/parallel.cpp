@@ -154,9 +154,8 @@ void push_down_leading_conditions(PhysicalPtr& node, const ParallelSettings& set
     });
     // A scan loads large values only for the rows that pass all of its conditions.
     if (first == scan.filter.end() || !settings.may_run_ahead || scan.search || scan.index ||
-        scan.expected_rows > 0 || settings.is_below_limit || !scan.parts.empty() ||
-        !scan.unread.empty() || remote_row_fraction(scan, settings.eval) == 0 ||
-        returns_other_large_values(scan))
+        scan.expected_rows > 0 || settings.is_below_limit || !scan.unread.empty() ||
+        remote_row_fraction(scan, settings.eval) == 0 || returns_other_large_values(scan))
         return;
     auto filter = std::make_unique<PhysicalFilter>();
     std::move(first, scan.filter.end(), std::back_inserter(filter->conditions));

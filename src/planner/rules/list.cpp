@@ -14,6 +14,7 @@ constexpr Rule kRules[] = {
     {"simplify_sorts", simplify_sorts},
     {"postpone_targets", postpone_targets, true},
     {"factor_disjunctions", factor_disjunctions},
+    {"merge_equalities", merge_equalities},
     {"unnest_subqueries", unnest_subqueries},
     {"simplify_outer_joins", simplify_outer_joins},
     {"filter_ctes", filter_ctes},
@@ -27,6 +28,7 @@ constexpr Rule kRules[] = {
     {"order_joins", order_joins},
     {"postpone_subqueries", postpone_subqueries},
     {"expose_compression", expose_compression, true},
+    {"read_value_parts", read_value_parts},
     {"prune_columns", prune_columns, true},
     {"skip_large_values", skip_large_values},
 };

@@ -7,7 +7,7 @@
 /// Removes columns that are never read, so they are not fetched or computed. Volatile select-list items stay:
 ///   SELECT a FROM (SELECT a, nextval('s') FROM t) x
 /// must advance the sequence, as PostgreSQL does for a subquery it cannot flatten.
-/// Also skips the unread parts of large documents, and removes a LEFT JOIN on a unique key whose right side is never
+/// Also skips the unread parts of large values, and removes a LEFT JOIN on a unique key whose right side is never
 /// read.
 namespace aerolith {
 namespace {
@@ -72,7 +72,8 @@ struct Needed {
 };
 
 void need(const Expr& expr, Needed& needed) {
-    if (std::optional<DocumentUse> use = document_use(expr)) {
+    std::optional<DocumentUse> use = document_use(expr);
+    if (use || (use = large_value_use(expr))) {
         needed.parts[use->column].push_back(std::move(use->path));
         for (const Expr* other : use->others) need(*other, needed);
         return;
@@ -89,10 +90,12 @@ void need(const Expr& expr, Needed& needed) {
 
 void prune_scan(LogicalScan& scan, const Needed& needed) {
     std::erase_if(scan.columns, [&](const ScanColumn& c) { return !needed.contains(c.id); });
-    scan.parts.clear();
+    std::erase_if(scan.parts, [](const auto& entry) {
+        return entry.second[0].empty() || entry.second[0][0].kind < DocumentStep::Kind::kReference;
+    });
     for (const ScanColumn& column : scan.columns)
         if (scan.table->overflow != 0 && !needed.whole.contains(column.id))
-            scan.parts[column.id] = needed.parts.at(column.id);
+            scan.parts.emplace(column.id, needed.parts.at(column.id));
 }
 
 void note_filter_columns(LogicalScan& scan, const Needed& above_filter) {

@@ -57,6 +57,7 @@ void narrow_comparisons(LogicalPtr& root, RuleContext& context);
 void simplify_sorts(LogicalPtr& root, RuleContext& context);
 void postpone_targets(LogicalPtr& root, RuleContext& context);
 void factor_disjunctions(LogicalPtr& root, RuleContext& context);
+void merge_equalities(LogicalPtr& root, RuleContext& context);
 void unnest_subqueries(LogicalPtr& root, RuleContext& context);
 void simplify_outer_joins(LogicalPtr& root, RuleContext& context);
 void filter_ctes(LogicalPtr& root, RuleContext& context);
@@ -70,6 +71,7 @@ void move_outer_joins(LogicalPtr& root, RuleContext& context);
 void order_joins(LogicalPtr& root, RuleContext& context);
 void postpone_subqueries(LogicalPtr& root, RuleContext& context);
 void expose_compression(LogicalPtr& root, RuleContext& context);
+void read_value_parts(LogicalPtr& root, RuleContext& context);
 void prune_columns(LogicalPtr& root, RuleContext& context);
 void skip_large_values(LogicalPtr& root, RuleContext& context);
 

@@ -17,7 +17,7 @@ ExplainedNode measured_plan(const PhysicalPlan& plan, bool verbose, PlanStatisti
         if (of.large_values_read > 0)
             measured.notes.push_back(fmt::format("Large Values: read={}", of.large_values_read));
         if (of.pieces_read > 0)
-            measured.notes.push_back(fmt::format("Document Pieces: read={}", of.pieces_read));
+            measured.notes.push_back(fmt::format("Large Value Pieces: read={}", of.pieces_read));
         return measured;
     });
 }

@@ -23,12 +23,8 @@ std::vector<std::size_t> strides(const std::vector<ArrayDimension>& dimensions) 
 /// Returns the offset of an element in `bytes`, if all elements have a fixed size and none is NULL.
 std::optional<std::size_t> fixed_offset(const ArrayView& array, std::string_view bytes,
                                         std::size_t position) {
-    const Physical physical = array.element_info().physical;
-    const std::size_t first = kHeaderSize + array.dimension_count() * 8;
-    const std::size_t stride = 4 + physical_width(physical);
-    if (physical == Physical::kBytes || bytes.size() != first + array.size() * stride)
-        return std::nullopt;
-    return first + position * stride;
+    const std::size_t stride = array.stride(bytes.size());
+    return stride > 0 ? std::optional(array.header_size() + position * stride) : std::nullopt;
 }
 
 }  // namespace
@@ -52,6 +48,27 @@ std::vector<ArrayDimension> ArrayView::dimensions() const {
     std::vector<ArrayDimension> result(dimensions_);
     for (std::size_t at = 0; at < dimensions_; ++at) result[at] = dimension(at);
     return result;
+}
+
+std::size_t ArrayView::stride(std::size_t total_bytes) const {
+    const std::size_t stride = 4 + physical_width(info_->physical);
+    return info_->physical != Physical::kBytes && total_bytes == header_size() + count_ * stride
+               ? stride
+               : 0;
+}
+
+std::optional<std::size_t> ArrayView::offset_after(std::size_t count) const {
+    if (const auto offset = fixed_offset(*this, bytes_, count)) return offset;
+    std::size_t at = header_size();
+    for (WorkCounter work; count > 0 && at + 4 <= bytes_.size(); --count, work.add()) {
+        const auto size = load_little<std::uint32_t>(bytes_.data() + at);
+        at += 4 + (size == kNullSize ? 0 : std::size_t{size});
+    }
+    return count == 0 && at <= bytes_.size() ? std::optional(at) : std::nullopt;
+}
+
+ArrayView::Cursor ArrayView::elements_from(std::size_t place) const {
+    return Cursor(info_->physical, bytes_.substr(offset_after(place).value()));
 }
 
 bool ArrayView::Cursor::next() {
@@ -136,14 +153,11 @@ void append_array_header(Oid element, bool has_nulls, const std::vector<ArrayDim
 }
 
 /// Returns the element at the zero-based row-major position `place`.
-static Value element_at(const ArrayView& array, std::string_view bytes, std::size_t place) {
+static Value element_at(const ArrayView& array, std::size_t place) {
     const Type type{array.element_type(), -1};
     const Physical physical = array.element_info().physical;
-    if (const std::optional<std::size_t> offset = fixed_offset(array, bytes, place))
-        return Value::from(type, physical, datum_of_bytes(physical, bytes.substr(*offset + 4)));
-    ArrayView::Cursor cursor = array.elements();
-    do cursor.next();
-    while (place--);
+    ArrayView::Cursor cursor = array.elements_from(place);
+    cursor.next();
     if (cursor.is_null()) return Value::null(type);
     return Value::from(type, physical, cursor.datum());
 }
@@ -154,7 +168,7 @@ Value array_element_1d(std::string_view bytes, std::int32_t subscript) {
         array.dimension_count() == 1 ? std::int64_t{subscript} - array.dimension(0).lower : -1;
     if (place < 0 || std::cmp_greater_equal(place, array.size()))
         return Value::null({array.element_type()});
-    return element_at(array, bytes, static_cast<std::size_t>(place));
+    return element_at(array, static_cast<std::size_t>(place));
 }
 
 Value array_element(std::string_view bytes, const std::vector<std::int32_t>& subscripts) {
@@ -169,7 +183,7 @@ Value array_element(std::string_view bytes, const std::vector<std::int32_t>& sub
         if (offset < 0 || offset >= dimensions[at].size) return Value::null(type);
         place += static_cast<std::size_t>(offset) * steps[at];
     }
-    return element_at(array, bytes, place);
+    return element_at(array, place);
 }
 
 void array_slice(std::string_view bytes, const std::vector<ArrayBounds>& bounds, std::string& out) {
@@ -189,8 +203,10 @@ void array_slice(std::string_view bytes, const std::vector<ArrayBounds>& bounds,
         kept.push_back({static_cast<std::int32_t>(high - low + 1), 1});
     }
     std::vector<std::size_t> steps = strides(dimensions);
-    ArrayView::Cursor cursor = array.elements();
-    for (std::size_t place = 0; cursor.next(); ++place) {
+    const std::size_t begin = static_cast<std::size_t>(first[0]) * steps[0],
+                      end = begin + static_cast<std::size_t>(kept[0].size) * steps[0];
+    ArrayView::Cursor cursor = array.elements_from(begin);
+    for (std::size_t place = begin; place < end && cursor.next(); ++place) {
         bool inside = true;
         for (std::size_t at = 0; at < dimensions.size(); ++at) {
             std::int64_t offset =

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,8 +47,8 @@ class ArrayView {
     /// Iterates over the elements in storage order. next() advances to the next element, or returns false at the end.
     class Cursor {
       public:
-        explicit Cursor(const ArrayView& array)
-            : physical_(array.info_->physical), rest_(array.elements_) {}
+        Cursor(Physical physical, std::string_view elements)
+            : physical_(physical), rest_(elements) {}
         bool next();
         bool is_null() const { return null_; }
         Datum datum() const { return datum_; }
@@ -59,7 +60,16 @@ class ArrayView {
         Datum datum_;
         WorkCounter work_;
     };
-    Cursor elements() const { return Cursor(*this); }
+    Cursor elements() const { return Cursor(info_->physical, elements_); }
+    /// Returns the size of the header in bytes.
+    std::size_t header_size() const { return bytes_.size() - elements_.size(); }
+    /// Returns the bytes per element, including its size, if the array has `total_bytes` and all elements have the same
+    /// fixed width. Returns 0 otherwise.
+    std::size_t stride(std::size_t total_bytes) const;
+    /// Returns the offset after the first `count` elements. Returns nullopt if the view has only a shorter part of the array.
+    std::optional<std::size_t> offset_after(std::size_t count) const;
+    /// Returns a cursor that starts with the element at the zero-based row-major position `place`.
+    Cursor elements_from(std::size_t place) const;
 
   private:
     std::string_view bytes_, elements_;

@@ -42,7 +42,14 @@ struct FullTextType {
 namespace aerolith {
 
 void describe_tsvector(TypeInfo& type) {
-    fts::FullTextType<fts::TsVector>::describe(type);
+    using Described = fts::FullTextType<fts::TsVector>;
+    Described::describe(type);
+    type.receive = [](std::string_view wire, std::int32_t, std::string& bytes) {
+        return Described::stored(fts::TsVector::from_wire(wire), bytes);
+    };
+    type.send = [](Datum value, std::string& out) {
+        out += fts::TsVector::wire_form(value.as<std::string_view>());
+    };
 }
 
 void describe_tsquery(TypeInfo& type) {

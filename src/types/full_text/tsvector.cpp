@@ -39,7 +39,13 @@ Result<TsVector> TsVector::parse(std::string_view text) {
     return vector;
 }
 
-Result<TsVector> TsVector::decode(std::string_view bytes) {
+std::string_view TsVector::wire_form(std::string_view stored) {
+    const std::size_t count = stored.size() < 4 ? 0 : load_big<std::uint32_t>(stored.data());
+    const std::size_t offsets = count == 0 ? 0 : (count - 1) / kLexemesPerGroup;
+    return stored.substr(0, stored.size() - std::min(stored.size(), 4 * offsets));
+}
+
+Result<TsVector> TsVector::from_wire(std::string_view bytes) {
     WireReader in{bytes};
     TsVector vector;
     const auto count = TRY(in.number<std::uint32_t>());
@@ -79,8 +85,13 @@ Status TsVector::encode(std::string& out) {
     if (const std::size_t bytes = postgres_bytes(*this); bytes > kMaxBytes)
         return error(SqlState::kProgramLimitExceeded,
                      "string is too long for tsvector ({} bytes, max {} bytes)", bytes, kMaxBytes);
+    const std::size_t start = out.size();
+    std::string offsets;
     append_big(out, static_cast<std::uint32_t>(lexemes.size()));
-    for (const Lexeme& lexeme : lexemes) {
+    for (std::size_t number = 0; const Lexeme& lexeme : lexemes) {
+        if (number > 0 && number % kLexemesPerGroup == 0)
+            append_big(offsets, static_cast<std::uint32_t>(out.size() - start));
+        ++number;
         if (lexeme.text.size() > kMaxLexemeBytes)
             return error(SqlState::kProgramLimitExceeded,
                          "word is too long ({} bytes, max {} bytes)", lexeme.text.size(),
@@ -90,6 +101,7 @@ Status TsVector::encode(std::string& out) {
         for (auto [at, weight] : lexeme.positions)
             append_big(out, static_cast<std::uint16_t>(weight << Position::kWeightShift | at));
     }
+    out += offsets;
     return {};
 }
 

@@ -26,12 +26,16 @@ struct Lexeme {
 };
 
 /// A decoded tsvector. Once normalized, its lexemes are sorted bytewise. Values are stored in PostgreSQL's binary wire
-/// format.
+/// format, followed by the offset (u32, big endian) of every kLexemesPerGroup-th lexeme after the first, for bisection.
 struct TsVector {
     std::vector<Lexeme> lexemes;
 
     static Result<TsVector> parse(std::string_view text);
-    static Result<TsVector> decode(std::string_view bytes);
+    static constexpr std::size_t kLexemesPerGroup = 8;
+    /// Returns the leading part of a stored value that is its wire format.
+    static std::string_view wire_form(std::string_view stored);
+    static Result<TsVector> from_wire(std::string_view bytes);
+    static Result<TsVector> decode(std::string_view stored) { return from_wire(wire_form(stored)); }
     /// Sorts the lexemes and positions and merges duplicates, keeping at most `max_positions` positions per lexeme.
     void normalise(std::size_t max_positions = 256);
     /// Normalizes the vector and appends its storage format to `out`. Fails with 54000 if the vector or a lexeme is too

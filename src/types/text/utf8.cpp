@@ -61,9 +61,24 @@ std::size_t count_characters(std::string_view text) {
 }
 
 std::size_t character_offset(std::string_view text, std::size_t characters) {
+    // The next n bytes cannot start more than n characters, and counting them is faster than stepping.
+    constexpr std::size_t kMinCounted = 16;
     std::size_t at = 0;
+    while (characters >= kMinCounted && at < text.size()) {
+        const std::string_view passed = text.substr(at, characters);
+        characters -= count_characters(passed);
+        for (at += passed.size(); at < text.size() && is_continuation(text[at]);) ++at;
+    }
     for (; characters && at < text.size(); --characters) at += utf8_length(text[at]);
     return std::min(at, text.size());
+}
+
+std::string_view characters_between(std::string_view text, std::int64_t start, std::int64_t end) {
+    start = std::max<std::int64_t>(start, 1);
+    if (end <= start) return {};
+    text.remove_prefix(character_offset(text, static_cast<std::size_t>(start - 1)));
+    const auto count = static_cast<std::size_t>(end - start);
+    return count >= text.size() ? text : text.substr(0, character_offset(text, count));
 }
 
 bool is_ascii(std::string_view text) {

@@ -22,6 +22,9 @@ inline std::size_t utf8_length(char first) {
 std::size_t count_characters(std::string_view text);
 /// Returns the byte offset of the character with zero-based index `characters`, or text.size() if the text is shorter.
 std::size_t character_offset(std::string_view text, std::size_t characters);
+/// Returns the characters at the 1-based positions [start, end). As in SQL's substring, positions before the first
+/// character count but yield nothing.
+std::string_view characters_between(std::string_view text, std::int64_t start, std::int64_t end);
 bool is_ascii(std::string_view text);
 /// Decodes the character at byte offset `at` and advances `at` past it.
 char32_t next_character(std::string_view text, std::size_t& at);
