@@ -21,10 +21,10 @@ def instance(sql, run):
     return sql.replace("{n}", str(run * 377 % 1000 + 1))
 
 
-def measure(server, sql):
+def measure(server, sql, seconds=SECONDS_PER_WORKLOAD):
     """Returns the rows and the CPU microseconds of one run, after a run that warms the caches."""
     rows = server.run(instance(sql, 0))
-    before, deadline, runs = server.cpu_micros(), time.monotonic() + SECONDS_PER_WORKLOAD, 0
+    before, deadline, runs = server.cpu_micros(), time.monotonic() + seconds, 0
     while runs < 2 or (runs < MAX_RUNS and time.monotonic() < deadline):
         runs += 1
         server.run(instance(sql, runs))

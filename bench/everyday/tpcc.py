@@ -105,4 +105,5 @@ def main(our_pid, our_conninfo, their_conninfo):
         print(f"{'tpcc_' + name:32}{our_mean:12.0f}{their_mean:12.0f}{our_mean / their_mean:8.2f}")
 
 
-main(*sys.argv[1:])
+if __name__ == "__main__":
+    main(*sys.argv[1:])
