@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).parents[1] / "replication"))
-from servers import TrustingCluster, equal, run_tests, wait_until
+from servers import WORK, Node, TrustingCluster, equal, run_tests, wait_until
 
 SALES = """CREATE TABLE sale AS SELECT n AS id, n % 5000 AS customer, n % 7 AS kind, md5(n::text) AS note,
                jsonb_build_object('shop', n % 4000) AS doc FROM generate_series(1, 40000) n"""
@@ -61,6 +61,14 @@ def test_a_pin_steers_all_nodes_until_it_is_unusable(cluster):
     first.wait_for("SELECT count(*) FROM aerolith.pinned_plans", 1)
     equal(first.sql(f"SELECT aerolith.unpin_plan({plans[True][0]})"), [(True,)])
     equal(last.sql("SELECT * FROM aerolith.pinned_plans"), [])
+
+
+def test_a_backup_contains_pins(cluster):
+    first, _ = shop(cluster, "saved")
+    first.sql("SELECT aerolith.pin_hints(4711, 'SeqScan(sale)')", f"BACKUP CLUSTER TO 'file://{WORK}/pins'")
+    restored = Node()
+    restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/pins'")
+    equal(restored.database("saved").sql("SELECT queryid, hints FROM aerolith.pinned_plans"), [(4711, "SeqScan(sale)")])
 
 
 def test_the_advice_makes_the_workload_use_indexes(cluster):
