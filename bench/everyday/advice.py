@@ -9,7 +9,7 @@ import tpcc
 from measure import instance, read_workloads
 from server import Server
 
-ROUNDS, RUNS = 3, 8
+ROUNDS, RUNS = 2, 4
 SECONDARY_INDEXES = """SELECT indexrelid::regclass FROM pg_index JOIN pg_class c ON c.oid = indexrelid
     WHERE NOT indisunique AND NOT indisexclusion AND NOT relispartition AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'pg_toast', 'aerolith')"""
 
@@ -36,25 +36,26 @@ def main(pid, conninfo):
         for kind, sql in read_workloads(Path(__file__).with_name(f"{name}.txt")) if name != "tpcc" else []:
             if kind == "setup":
                 server.run(sql)
-        run_application(name, server)
-        original = run_application(name, server)
+        def best_of(runs):
+            """Background work, such as the compaction after a load, inflates some runs."""
+            return [min(times) for times in zip(*(run_application(name, server) for _ in range(runs)))]
 
-        def report(step):
-            micros = run_application(name, server)
+        original = best_of(3)
+
+        def report(step, runs):
+            micros = best_of(runs)
             print(f"{name + ', ' + step:28}{len(server.rows(SECONDARY_INDEXES)):8}{sum(micros) / sum(original):8.2f}"
                   f"{statistics.geometric_mean(now / before for now, before in zip(micros, original)):16.2f}", flush=True)
 
-        report("again")
         for index, in server.rows(SECONDARY_INDEXES):
             server.run(f"DROP INDEX {index}")
-        report("dropped")
+        report("dropped", 1)
         for number in range(1, ROUNDS + 1):
             time.sleep(6)  # A statement reaches the history within five seconds.
             for command, in server.rows("SELECT command FROM aerolith.index_advice WHERE action = 'create'"):
                 server.run(command)
             server.run("ANALYZE")
-            run_application(name, server)
-            report(f"advice {number}")
+            report(f"advice {number}", 3)
 
 
 main(*sys.argv[1:])
