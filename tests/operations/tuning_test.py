@@ -94,6 +94,36 @@ def test_the_advice_makes_the_workload_use_indexes(cluster):
     equal(last.sql("SELECT command FROM aerolith.index_advice WHERE action = 'create'"), [])
 
 
+def test_each_kind_of_search_gets_its_index(cluster):
+    kinds = {  # by the keys of the index
+        "btree (named text_pattern_ops)": "SELECT id FROM item WHERE named LIKE 'abc%'",
+        "btree (note)": "SELECT id FROM sale WHERE note ~ '^abc'",
+        "btree (sorted)": "SELECT id FROM item ORDER BY sorted LIMIT 3",
+        "btree (seen NULLS FIRST)": "SELECT id FROM item ORDER BY seen DESC NULLS LAST LIMIT 3",
+        "btree (kind, id)": "SELECT id FROM sale WHERE kind = 3 ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED",
+        "btree (address)": "SELECT id FROM item WHERE address <<= '10.0.7.0/28'",
+        "gin (to_tsvector('simple'::regconfig, title))":
+            "SELECT id FROM item, to_tsquery('simple', 'abc') q WHERE to_tsvector('simple', title) @@ q",
+        "btree (owner)": "DELETE FROM owner WHERE id = 0",
+        "btree (at)": "SELECT max(at) FROM event",
+    }
+    first, last = shop(cluster, "kinds", "CREATE TABLE owner AS SELECT generate_series(0, 40000) AS id",
+                       "ALTER TABLE owner ADD PRIMARY KEY (id)",
+                       """CREATE TABLE item AS SELECT id, id AS owner, note COLLATE "en-x-icu" AS named, note COLLATE "en-x-icu" AS sorted,
+                          note AS title, customer AS seen, '10.0.0.0'::inet + id AS address FROM sale""",
+                       "ALTER TABLE item ADD FOREIGN KEY (owner) REFERENCES owner",
+                       "CREATE TABLE event (kind int, at int) PARTITION BY LIST (kind)",
+                       *[f"CREATE TABLE event_{kind} PARTITION OF event FOR VALUES IN ({kind})" for kind in range(7)],
+                       "INSERT INTO event SELECT kind, id FROM sale")
+    last.sql(*[f"BEGIN; {statement}; ROLLBACK" for statement in kinds.values()] * 5)
+    first.wait_for("SELECT count(*) FROM aerolith.index_advice WHERE action = 'create'", len(kinds))
+    commands = [command for command, in first.sql("SELECT command FROM aerolith.index_advice WHERE action = 'create'")]
+    equal(sorted(command.split(" USING ")[1] for command in commands), sorted(kinds))
+    first.sql(*commands, "ANALYZE")
+    for statement in kinds.values():
+        assert "Seq Scan" not in plan(last, statement), statement
+
+
 def test_an_automatic_index_stays_only_if_it_helps(cluster):
     busy, _ = shop(cluster, "busy")
     idle, _ = shop(cluster, "idle")

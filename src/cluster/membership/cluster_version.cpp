@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 44;
+constexpr std::uint32_t kNewestClusterVersion = 45;
 bool simulates_next_release = false;
 
 }  // namespace

@@ -14,7 +14,7 @@ namespace aerolith {
 class MvccStore;
 
 /// The oldest version that this binary supports. Lower numbers belong to development builds.
-inline constexpr std::uint32_t kOldestClusterVersion = 44;
+inline constexpr std::uint32_t kOldestClusterVersion = 45;
 
 /// Returns the newest version that this binary supports. Thread-safe.
 std::uint32_t newest_cluster_version();

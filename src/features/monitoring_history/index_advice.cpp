@@ -96,6 +96,12 @@ std::optional<Proposal> proposal_of(IndexRequest request, const Catalog& catalog
             if (column == scanned->columns.end() || column->dropped ||
                 key.sql(column->name).empty())
                 return std::nullopt;
+            // An index sorts by the column's collation, which for most columns is the order of the bytes.
+            const bool sorts_bytes = column->collation.empty()
+                                         ? !catalog.default_collation()
+                                         : column->collation == "C" || column->collation == "POSIX";
+            if (sorts_bytes && key.order == RequestedKey::Order::kCollated) return std::nullopt;
+            if (sorts_bytes) key.order = RequestedKey::Order::kAny;
             key.column = table->find_column(column->name)->number;
         }
     }
@@ -169,7 +175,8 @@ class Advisor {
                 wider->second.second->absorb(proposal);
         }
         for (const auto& [table, each] : chosen)
-            if (each.second->saved_ms >= kMinSavedMillis) add_creation(*each.second);
+            if (each.second->saved_ms >= kMinSavedMillis && !is_tiny(table))
+                add_creation(*each.second);
         return {};
     }
 
@@ -224,6 +231,13 @@ class Advisor {
         return static_cast<const IndexDescriptor*>(nullptr);
     }
 
+    bool is_tiny(Oid table) const {
+        constexpr double kMinRows = 100;
+        const TableStatisticsPtr statistics = catalog_->statistics(table);
+        return statistics && !catalog_->relation(table)->partition_key &&
+               statistics->rows < kMinRows;
+    }
+
     /// Of two equal indexes, only the newer one is redundant.
     static bool has_same_forms(const IndexDescriptor& wider, const IndexDescriptor& index) {
         return index.included.empty() && !index.predicate && wider.method == "btree" &&
@@ -267,7 +281,10 @@ class Advisor {
         std::vector<std::string> keys;
         std::vector<std::int16_t> columns;
         for (const RequestedKey& key : proposal.keys()) {
-            keys.push_back(proposal.sql_of(key) + (key.descending ? " DESC" : ""));
+            std::string& text = keys.emplace_back(proposal.sql_of(key));
+            if (key.order == RequestedKey::Order::kBytes) text += " text_pattern_ops";
+            if (key.descending) text += " DESC";
+            if (key.reverses_nulls) text += key.descending ? " NULLS LAST" : " NULLS FIRST";
             columns.push_back(key.steps.empty() ? key.column : std::int16_t{0});
         }
         const std::string command = fmt::format(

@@ -10,7 +10,7 @@ namespace aerolith {
 
 /// A column, or an expression of one column.
 struct RequestedKey {
-    /// An operator with a text operand, a function, or a cast.
+    /// An operator with a text operand, a function, or a cast. The operand of to_tsvector is its configuration.
     struct Step {
         std::string name, operand;
         Oid type = kInvalidOid;  ///< of a cast, which has no name
@@ -21,9 +21,12 @@ struct RequestedKey {
     std::int16_t column = 0;
     std::vector<Step> steps = {};
     bool descending = false;
+    bool reverses_nulls = false;  ///< NULLS FIRST if ascending, and NULLS LAST if descending
+    /// The order of strings that the plan needs: that of the column's collation, or of their bytes for a pattern.
+    enum class Order : std::uint8_t { kAny, kCollated, kBytes } order = Order::kAny;
 
     bool operator==(const RequestedKey&) const = default;
-    void fields(auto& archive) { archive(column, steps, descending); }
+    void fields(auto& archive) { archive(column, steps, descending, reverses_nulls, order); }
     /// Returns the key in the syntax of CREATE INDEX, without its direction. Returns an empty string if it has a step that
     /// index_requests() never makes, because the key may come from a faulty node.
     std::string sql(std::string_view column_name) const;
@@ -42,7 +45,7 @@ struct IndexRequest {
     void fields(auto& archive) { archive(table, method, equal, ordered, saved_share); }
 };
 
-/// Derives the requests from the scans, joins and sorts of a plan, without planning again. Their shares add up to less
+/// Derives the requests from the scans, joins, sorts and foreign keys of a plan, without planning again. Their shares add up to less
 /// than 1.
 std::vector<IndexRequest> index_requests(const PhysicalPlan& plan);
 
