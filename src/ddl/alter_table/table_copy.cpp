@@ -127,6 +127,7 @@ Status TableCopy::copy_next(ScanCursor& rows) {
         const ScopedRoleSwitch owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         KeyValueBatch batch;
+        batch.read_once();
         const auto has_room = [&] {
             const std::size_t bytes = exec.transaction.write_bytes();
             if (copied < kMaxRows && bytes < kMaxBytes) return true;
@@ -217,7 +218,8 @@ Status TableCopy::add(const KeyValueBatch& rows, ExecContext& exec, TableWriter&
             TRY(exec.transaction.put(place_key(keys[i]), places[i], PutKind::kInsertNew));
         return {};
     };
-    return decode_live(*table_format(from_), rows, *seen_, context_.transaction(), copy);
+    return decode_live(*table_format(from_), rows, *seen_, context_.transaction(), copy,
+                       rows.short_loan());
 }
 
 Status TableCopy::remove(const Keys& keys) {

@@ -17,13 +17,14 @@
 namespace aerolith {
 
 Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const Snapshot& snapshot,
-                   Transaction& transaction, const RowVisitor& each) {
+                   Transaction& transaction, const RowVisitor& each,
+                   const std::shared_ptr<const void>& loan) {
     std::vector<Type> types;
     for (const std::int16_t number : format.live_columns())
         types.push_back(format.table().column(number).type);
     Chunk stored;
-    TRY(format.decode(rows.keys(), rows.values(), rows.size(), format.live_columns(), types,
-                      stored));
+    TRY(format.decode(rows.keys(), rows.values(), rows.size(), format.live_columns(), types, stored,
+                      loan));
     OverflowReader values(format, format.live_columns(), transaction);
     TRY(values.read(stored, snapshot, [&](Chunk& some, std::size_t first) -> Result<bool> {
         TRY(each(some, rows.keys() + first));
@@ -67,6 +68,7 @@ Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapsho
     const TableFormat format(table);
     auto cursor = TRY(transaction.scan(snapshot, std::move(span)));
     KeyValueBatch batch;
+    batch.read_once();
     for (;;) {
         TRY(eval.check_interrupts());
         TRY(cursor->next(batch, kVectorSize));

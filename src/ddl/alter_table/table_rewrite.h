@@ -31,8 +31,10 @@ class LatestRowsSnapshot {
 using RowVisitor = std::function<Status(const Chunk& rows, const std::string_view* keys)>;
 
 /// Decodes the live columns of `rows` and passes them to `each` in batches. Out-of-line values are read at `snapshot`.
+/// With a `loan` of `rows`, the batches point into `rows` instead of having copies.
 Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const Snapshot& snapshot,
-                   Transaction& transaction, const RowVisitor& each);
+                   Transaction& transaction, const RowVisitor& each,
+                   const std::shared_ptr<const void>& loan = nullptr);
 /// Calls `each` with batches of the table's latest rows (live columns only) and their storage keys. REQUIRES: a table
 /// lock that blocks writers, unless the caller can tolerate missing rows.
 Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each);

@@ -60,7 +60,7 @@ class IndexedRowReader {
             if (batch_.empty()) return {};
             Chunk stored;
             TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), numbers_, types_,
-                                stored));
+                                stored, batch_.short_loan()));
             TRY(add_stored(stored, count));
         }
     }

@@ -88,6 +88,8 @@ class KeyValueBatch {
     /// Returns the handle that pins all values. Holding it keeps them valid even after the batch and cursor are
     /// destroyed. Returns nullptr if the values are copies.
     const std::shared_ptr<const void>& loan() const { return loan_; }
+    /// Returns a handle that pins nothing, for a reader that has finished with the values before the batch changes.
+    std::shared_ptr<const void> short_loan() const { return {std::shared_ptr<void>(), this}; }
     /// Sets the handle that pins the values. If it is not null, all rows must be added with add_lent().
     /// REQUIRES: the batch is empty.
     void set_loan(std::shared_ptr<const void> loan) {
