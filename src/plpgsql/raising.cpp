@@ -101,9 +101,11 @@ class RaiseStep final : public Step {
     }
     static void set_code(Diagnostic& diagnostic, const std::string& condition) {
         diagnostic.custom_code.clear();
-        const std::string code = condition.empty() ? "P0001" : code_of_condition(condition);
+        diagnostic.state = SqlState::kRaiseException;
+        if (condition.empty()) return;
+        const std::string code = code_of_condition(condition);
         const std::optional<SqlState> known = sqlstate_of_code(code);
-        diagnostic.state = known.value_or(SqlState::kRaiseException);
+        if (known) diagnostic.state = *known;
         if (!known) diagnostic.custom_code = code;
     }
     static std::string& field(Diagnostic& diagnostic, const std::string& option) {

@@ -17,7 +17,7 @@ class BooleanNode final : public Evaluator {
           is_strict_(expr.kind == ExprKind::kNot),
           record_(expr.children.front()->type.oid == type_oid::kRecord),
           out_({type_oid::kBool}),
-          child_(make_evaluator(*expr.children.front(), context)) {}
+          child_(std::move(make_argument_nodes(expr.children, context).front())) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         Vector value = TRY(child_->evaluate(chunk));

@@ -48,11 +48,17 @@ bool OverflowReader::has_references(const Chunk& rows) const {
     });
 }
 
-Status OverflowReader::read_value(const ValueReference& reference, std::size_t slot,
+const OverflowReader::Parts* OverflowReader::parts_of(std::size_t slot, std::size_t row) const {
+    const auto found = parts_.find(slot);
+    if (found == parts_.end()) return nullptr;
+    const auto next = found->second.upper_bound(row);
+    return next == found->second.begin() ? nullptr : &std::prev(next)->second;
+}
+
+Status OverflowReader::read_value(const ValueReference& reference, const Parts* parts,
                                   const Snapshot& snapshot, std::string& out) {
     StoredPieces pieces(table_, reference.number, transaction_, snapshot, expected_);
-    const auto found = parts_.find(slot);
-    const Parts* parts = found == parts_.end() ? nullptr : &found->second;
+
     if (reference.form == ValueReference::Form::kDocument &&
         !(parts && parts->of_chunks.is_reference())) {
         TRY(join_document(reference.top, parts ? parts->of_documents : DocumentParts::whole(),
@@ -91,8 +97,8 @@ Result<Chunk> OverflowReader::read_from(const Chunk& rows, std::size_t first, st
             }
             std::string_view value = stored.get<std::string_view>(row);
             if (ValueReference::matches(value)) {
-                TRY(read_value(ValueReference::decode(value), slot, TRY(snapshot_of(row)),
-                               values->emplace_back()));
+                TRY(read_value(ValueReference::decode(value), parts_of(slot, row),
+                               TRY(snapshot_of(row)), values->emplace_back()));
                 value = values->back();
             }
             column.data<std::string_view>()[row - first] = value;
@@ -110,12 +116,7 @@ std::vector<std::string> OverflowReader::first_keys(const Chunk& rows,
     constexpr std::size_t kMaxValueBytes = 512 << 10;
     std::vector<std::uint32_t> slots(slots_.begin(), slots_.end());
     std::erase_if(slots, [&](std::uint32_t slot) { return !has_references(rows, slot); });
-    const auto first_range = [&](const ValueReference& value, std::size_t slot) {
-        const auto parts = parts_.find(slot);
-        return parts == parts_.end()
-                   ? ValueWindow::Range{0, value.size}
-                   : parts->second.of_chunks.first_range(parts->second.type, value);
-    };
+
     std::vector<std::string> keys;
     for (std::size_t row = 0; row < rows.size; ++row)
         for (const std::uint32_t slot : slots) {
@@ -124,12 +125,13 @@ std::vector<std::string> OverflowReader::first_keys(const Chunk& rows,
                 continue;
             const auto value = ValueReference::decode(stored.get<std::string_view>(row));
             const StoredPieces pieces(table_, value.number, transaction_, snapshot);
-            if (const auto parts = parts_.find(slot);
-                parts != parts_.end() && parts->second.of_chunks.is_reference())
-                continue;
+            const Parts* parts = parts_of(slot, row);
+            if (parts && parts->of_chunks.is_reference()) continue;
             if (value.form != ValueReference::Form::kChunks)
                 keys.push_back(pieces.key_of(value.top));
-            else if (const auto [begin, end] = first_range(value, slot);
+            else if (const auto [begin, end] =
+                         parts ? parts->of_chunks.first_range(parts->type, value)
+                               : ValueWindow::Range{0, value.size};
                      begin < end && end - begin <= kMaxValueBytes)
                 for (const std::string& name :
                      StoredPieces::chunk_names(end, begin / kValueChunkBytes))

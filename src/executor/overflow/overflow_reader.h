@@ -24,8 +24,10 @@ class OverflowReader {
         DocumentParts of_documents = {};
         ValueWindow of_chunks = {};
     };
+    /// The parts that differ from those of the previous rows, by the position of the row in the next chunk.
+    using PartsByRow = std::map<std::size_t, Parts>;
     /// From now on, loads only these `parts` of the values in the chunk column `slot`.
-    void want(std::size_t slot, Parts parts) { parts_[slot] = std::move(parts); }
+    void want(std::size_t slot, PartsByRow parts) { parts_[slot] = std::move(parts); }
 
     /// Returns true if the chunk column `slot` has references to out-of-line values that read() would load.
     bool has_references(const Chunk& rows, std::size_t slot) const;
@@ -44,12 +46,14 @@ class OverflowReader {
     /// Loads the out-of-line values of all rows at once. `versions` holds the result of Transaction::latest() for each
     /// row.
     Status read_latest(Chunk& rows, std::span<const LatestVersion> versions);
-    /// Loads one value, or the wanted parts of it if it belongs to the chunk column `slot`.
-    Status read_value(const ValueReference& reference, std::size_t slot, const Snapshot& snapshot,
+    /// Loads `parts` of one value, or all of it if `parts` is null.
+    Status read_value(const ValueReference& reference, const Parts* parts, const Snapshot& snapshot,
                       std::string& out);
 
   private:
     using SnapshotOf = std::function<Result<Snapshot>(std::size_t row)>;
+    /// Returns null if the whole value is needed.
+    const Parts* parts_of(std::size_t slot, std::size_t row) const;
     /// Returns the keys of the values' chunks and of the documents' top pieces. Omits values that fill a request alone.
     std::vector<std::string> first_keys(const Chunk& rows, const Snapshot& snapshot) const;
     Result<Chunk> read_from(const Chunk& rows, std::size_t first, std::size_t max_bytes,
@@ -58,7 +62,7 @@ class OverflowReader {
     const RelationDescriptor& table_;
     Transaction& transaction_;
     boost::container::small_vector<std::uint32_t, 8> slots_;  // slots that can hold references
-    std::map<std::size_t, Parts> parts_;                      // by slot; absent: the whole value
+    std::map<std::size_t, PartsByRow> parts_;                 // by slot; absent: the whole value
     ExpectedPieces* expected_ = nullptr;                      // during read()
     std::uint64_t values_read_ = 0, pieces_read_ = 0;
 };

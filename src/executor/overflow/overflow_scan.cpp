@@ -23,22 +23,43 @@ bool OverflowScan::reads_references(const Expr& condition, const Chunk& rows) co
     return looks;
 }
 
-/// Determines the needed parts from the current parameter values.
-Status OverflowScan::choose_parts() {
-    for (const auto& [slot, paths] : scan_.parts) {
-        OverflowReader::Parts parts{scan_.types[slot]};
-        for (const DocumentPath& path : paths) {
-            std::vector<Value> operands;
-            for (const DocumentStep& step : path) {
-                Result<Value> operand = evaluate_scalar(*step.operand, context_);
-                if (!operand.ok() && is_operational_failure(operand.error()))
-                    return operand.take_error();
-                // The expression raises the error itself, if a row reaches it.
-                operands.push_back(operand.ok() ? std::move(*operand)
-                                                : Value::null(step.operand->type));
+Result<OverflowReader::Parts> OverflowScan::parts_for(std::size_t slot, const Chunk& row) {
+    OverflowReader::Parts parts{scan_.types[slot]};
+    for (const DocumentPath& path : scan_.parts.at(slot)) {
+        std::vector<Value> operands;
+        for (const DocumentStep& step : path) {
+            if (reads_references(*step.operand, row)) {
+                parts.of_documents.add({}, {});
+                parts.of_chunks.add({}, {});
+                return parts;
             }
-            parts.of_documents.add(path, operands);
-            parts.of_chunks.add(path, operands);
+            Result<Vector> operand = make_evaluator(*step.operand, context_)->evaluate(row);
+            if (!operand.ok() && is_operational_failure(operand.error()))
+                return operand.take_error();
+            // The expression raises the error itself, if a row reaches it.
+            operands.push_back(operand.ok() ? operand->value(0) : Value::null(step.operand->type));
+        }
+        parts.of_documents.add(path, operands);
+        parts.of_chunks.add(path, operands);
+    }
+    return parts;
+}
+
+Status OverflowScan::choose_parts(const Chunk& rows) {
+    for (const auto& [slot, paths] : scan_.parts) {
+        bool depends_on_row = false;
+        for (const DocumentPath& path : paths)
+            for (const DocumentStep& step : path)
+                depends_on_row |= !is_same_for_all_rows(*step.operand);
+        OverflowReader::PartsByRow parts;
+        if (!depends_on_row) parts.emplace(0, TRY(parts_for(slot, single_row())));
+        for (std::uint32_t i = 0; depends_on_row && i < rows.size; ++i) {
+            const VectorView values = rows.columns[slot].view();
+            if (values.is_null(i) || !ValueReference::matches(values.get<std::string_view>(i)))
+                continue;
+            Chunk row = rows;
+            row.select(std::make_shared<Selection>(1, i));
+            parts.emplace(i, TRY(parts_for(slot, row)));
         }
         reader_.want(slot, std::move(parts));
     }
@@ -52,7 +73,7 @@ Result<bool> OverflowScan::push(Chunk& rows, PushTarget& target) {
            !reads_references(*conditions_[asked], rows);
          ++asked)
         rows.select(TRY(filter_.matching_one(asked, rows)));
-    TRY(choose_parts());
+    TRY(choose_parts(rows));
     const std::uint64_t values = reader_.values_read(), pieces = reader_.pieces_read();
     Result<bool> more = reader_.read(
         rows, context_.snapshot,

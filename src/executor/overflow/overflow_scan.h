@@ -23,7 +23,9 @@ class OverflowScan {
 
   private:
     bool reads_references(const Expr& condition, const Chunk& rows) const;
-    Status choose_parts();
+    /// Evaluates the operands of the paths for `row`, which is a chunk of one row.
+    Result<OverflowReader::Parts> parts_for(std::size_t slot, const Chunk& row);
+    Status choose_parts(const Chunk& rows);
 
     const PhysicalScan& scan_;
     const std::vector<ExprPtr>& conditions_;

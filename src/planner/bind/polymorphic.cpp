@@ -131,6 +131,11 @@ bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid
         element = type_oid::kText;
     }
     Oid array = type_info(element).array;
+    // A literal that is compared with an int2vector has the syntax of that type.
+    if (!compatible && !is_polymorphic(result) && actual.size() == 2 &&
+        element == type_oid::kInt2 && std::ranges::count(actual, type_oid::kUnknown) == 1 &&
+        std::ranges::count(actual, type_oid::kInt2Vector) == 1)
+        array = type_oid::kInt2Vector;
     auto replace = [&](Oid& oid) {
         if (oid == element_oid || oid == nonarray_oid)
             oid = element;

@@ -46,6 +46,7 @@ class ReadPaths {
                 if (child) add(*child);
             return;
         }
+        is_single_ &= operand_columns({use->path}).empty();
         PathKeys keys;
         for (const auto& [kind, operand] : use->path) {
             if (operand->type.oid != type_oid::kJsonb && operand->type.oid != type_oid::kJsonpath &&

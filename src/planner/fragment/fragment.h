@@ -15,7 +15,7 @@ namespace aerolith {
 // Functions, operators and types are sent as OIDs, and tables as an OID and a digest of their descriptor. A scan's
 // range is not included, because the executing node receives its key ranges separately.
 
-inline constexpr std::uint8_t kPlanVersion = 4;
+inline constexpr std::uint8_t kPlanVersion = 5;
 
 /// Returns this node's descriptor of table `oid`, or an error unless it matches `digest`.
 using FindRelation = std::function<Result<RelationPtr>(Oid oid, std::uint64_t digest)>;

@@ -40,6 +40,7 @@ bool reads_outline(const Expr& call) {
 
 bool is_plain_operand(const Expr& expr) {
     if (expr.kind == ExprKind::kConstant || expr.kind == ExprKind::kParameter) return true;
+    if (expr.kind == ExprKind::kColumn || expr.kind == ExprKind::kSlot) return true;
     const bool prints_integer =
         expr.kind == ExprKind::kInOut && expr.children[0]->type.oid == type_oid::kInt4;
     const bool is_pure_call = expr.kind == ExprKind::kFunction && !expr.call().function->routine &&
@@ -49,6 +50,13 @@ bool is_plain_operand(const Expr& expr) {
            std::ranges::all_of(expr.children, [](const ExprPtr& child) {
                return child->type.oid < kFirstUserOid && is_plain_operand(*child);
            });
+}
+
+std::set<ColumnId> operand_columns(const std::vector<DocumentPath>& paths) {
+    std::set<ColumnId> columns;
+    for (const DocumentPath& path : paths)
+        for (const DocumentStep& step : path) collect_columns(*step.operand, columns);
+    return columns;
 }
 
 DocumentPath step_without_operand(DocumentStep::Kind kind) {

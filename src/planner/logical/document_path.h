@@ -24,7 +24,7 @@ struct DocumentStep {
         kSubstring,  ///< two steps, with a start and a length; such a value is replaced by that substring
     };
     Kind kind = Kind::kMember;
-    /// The key, index or path. It is the same for all rows, and calls only immutable built-in functions.
+    /// The key, index or path. It calls only immutable built-in functions. In a scan, it reads only the same row.
     std::shared_ptr<const Expr> operand;
 };
 /// The steps from a jsonb document to a nested value that must be read in full. All steps but the last are kMember.
@@ -46,6 +46,7 @@ std::optional<DocumentUse> large_value_use(const Expr& expr);
 
 /// Returns whether `expr` can be the operand of a DocumentStep.
 bool is_plain_operand(const Expr& expr);
+std::set<ColumnId> operand_columns(const std::vector<DocumentPath>& paths);
 /// Returns a path of one step that needs no operand.
 DocumentPath step_without_operand(DocumentStep::Kind kind);
 

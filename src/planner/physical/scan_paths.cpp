@@ -370,13 +370,16 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     scan->index_only = choice.index_only;
     scan->reverse = choice.reverse;
     for (const ScanColumn& column : op.columns) {
-        if (const auto parts = op.parts.find(column.id); parts != op.parts.end())
-            scan->parts.emplace(scan->output.size(), parts->second);
         if (op.unread.contains(column.id))
             scan->unread.push_back(static_cast<std::uint32_t>(scan->output.size()));
         scan->output.push_back(column.number);
     }
     add_columns(op.columns, *scan);
+    for (std::size_t slot = 0; slot < op.columns.size(); ++slot)
+        if (const auto parts = op.parts.find(op.columns[slot].id); parts != op.parts.end())
+            for (DocumentPath& steps : scan->parts[slot] = parts->second)
+                for (DocumentStep& step : steps)
+                    step.operand = builder.resolve(*step.operand, scan->columns);
     if (path.distance) scan->distance = builder.resolve(*path.distance, scan->columns);
     const double table_rows = candidates.search.estimator.table_rows(op);
     add_access(path, candidates.conditions, table_rows, *scan, builder);

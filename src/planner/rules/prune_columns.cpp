@@ -74,6 +74,7 @@ struct Needed {
 void need(const Expr& expr, Needed& needed) {
     std::optional<DocumentUse> use = document_use(expr);
     if (use || (use = large_value_use(expr))) {
+        for (const DocumentStep& step : use->path) need(*step.operand, needed);
         needed.parts[use->column].push_back(std::move(use->path));
         for (const Expr* other : use->others) need(*other, needed);
         return;
@@ -88,13 +89,20 @@ void need(const Expr& expr, Needed& needed) {
         if (child) need(*child, needed);
 }
 
-void prune_scan(LogicalScan& scan, const Needed& needed) {
-    std::erase_if(scan.columns, [&](const ScanColumn& c) { return !needed.contains(c.id); });
-    std::erase_if(scan.parts, [](const auto& entry) {
-        return entry.second[0].empty() || entry.second[0][0].kind < DocumentStep::Kind::kReference;
+void prune_scan(LogicalScan& scan, Needed& needed) {
+    std::erase_if(scan.parts, [&](const auto& entry) {
+        const DocumentPath& path = entry.second[0];
+        return path.empty() || path[0].kind < DocumentStep::Kind::kReference ||
+               !needed.contains(entry.first);
     });
+    for (const auto& [id, paths] : scan.parts) needed.whole.merge(operand_columns(paths));
+    std::erase_if(scan.columns, [&](const ScanColumn& c) { return !needed.contains(c.id); });
+    const auto is_own = [&](ColumnId id) {
+        return std::ranges::count(scan.columns, id, &ScanColumn::id) > 0;
+    };
     for (const ScanColumn& column : scan.columns)
-        if (scan.table->overflow != 0 && !needed.whole.contains(column.id))
+        if (scan.table->overflow != 0 && !needed.whole.contains(column.id) &&
+            std::ranges::all_of(operand_columns(needed.parts.at(column.id)), is_own))
             scan.parts.emplace(column.id, needed.parts.at(column.id));
 }
 

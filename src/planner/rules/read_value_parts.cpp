@@ -77,6 +77,14 @@ bool may_gain(const LogicalScan& scan, const ScanColumn& column) {
            known->second.average_width >= kMinAverageWidth;
 }
 
+/// Returns whether the scan can evaluate the operands of `form` before it has read any large value.
+bool has_operands(const LogicalScan& scan, const DocumentPath& form) {
+    return std::ranges::all_of(operand_columns({form}), [&](ColumnId id) {
+        const auto column = std::ranges::find(scan.columns, id, &ScanColumn::id);
+        return column != scan.columns.end() && !may_be_large(column->type);
+    });
+}
+
 void replace_call(Expr& call, LogicalOp& op, RuleContext& context) {
     if (call.children.empty() || !call.children[0]) return;
     const Expr& value = strip_relabels(*call.children[0]);
@@ -96,7 +104,7 @@ void replace_call(Expr& call, LogicalOp& op, RuleContext& context) {
     std::vector<ExprPtr> arguments;
     for (const DocumentPath& form : forms) {
         const auto mark = [&](LogicalScan& scan, const ScanColumn& column, ColumnId stored) {
-            return may_gain(scan, column) &&
+            return may_gain(scan, column) && has_operands(scan, form) &&
                    scan.parts.emplace(stored, std::vector<DocumentPath>{form}).second;
         };
         const std::optional<OutputColumn> stored =

@@ -306,7 +306,7 @@ Status SlotReader::load_references(std::string_view old_columns) {
         std::string bytes;
         Value& value = *TRY(value_in(change_.old_row, numbers));
         if (!ValueReference::matches(value.as<std::string_view>())) return corrupt();
-        TRY(reader.read_value(ValueReference::decode(value.as<std::string_view>()), 0, before,
+        TRY(reader.read_value(ValueReference::decode(value.as<std::string_view>()), nullptr, before,
                               bytes));
         value = Value::of<std::string_view>(value.type(), bytes);
     }
