@@ -100,10 +100,20 @@ void prune_scan(LogicalScan& scan, Needed& needed) {
     const auto is_own = [&](ColumnId id) {
         return std::ranges::count(scan.columns, id, &ScanColumn::id) > 0;
     };
-    for (const ScanColumn& column : scan.columns)
-        if (scan.table->overflow != 0 && !needed.whole.contains(column.id) &&
-            std::ranges::all_of(operand_columns(needed.parts.at(column.id)), is_own))
-            scan.parts.emplace(column.id, needed.parts.at(column.id));
+    const auto is_known = [&](const DocumentStep& step) {
+        return std::ranges::all_of(columns_read_by(*step.operand), is_own);
+    };
+    for (const ScanColumn& column : scan.columns) {
+        if (scan.table->overflow == 0 || needed.whole.contains(column.id)) continue;
+        std::vector<DocumentPath> paths = needed.parts.at(column.id);
+        // A path ends before an operand from another row. The two steps of a slice belong together.
+        for (DocumentPath& path : paths)
+            if (const auto end = std::ranges::find_if_not(path, is_known); end != path.end())
+                path.erase(path[0].kind == DocumentStep::Kind::kMember ? end : path.begin(),
+                           path.end());
+        if (std::ranges::none_of(paths, &DocumentPath::empty))
+            scan.parts.emplace(column.id, std::move(paths));
+    }
 }
 
 void note_filter_columns(LogicalScan& scan, const Needed& above_filter) {
