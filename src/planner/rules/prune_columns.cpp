@@ -1,4 +1,5 @@
 #include "planner/logical/comparisons.h"
+#include "planner/logical/make.h"
 #include "planner/logical/operators.h"
 #include "planner/physical/key_bounds.h"
 #include "planner/rules/rule.h"
@@ -69,6 +70,20 @@ struct Needed {
         const std::vector<DocumentPath> paths = above.parts.at(becomes);
         std::ranges::copy(paths, std::back_inserter(parts[id]));
     }
+    /// Makes the operands of all paths read the columns of which their present ones are copies.
+    void rename_operands(const std::map<ColumnId, ColumnId>& sources) {
+        for (auto& [id, paths] : parts)
+            for (DocumentPath& path : paths)
+                for (DocumentStep& step : path) {
+                    if (!contains_kind(*step.operand, ExprKind::kColumn)) continue;
+                    ExprPtr operand = step.operand->clone();
+                    rewrite(operand, [&](ExprPtr& node) {
+                        if (node->kind == ExprKind::kColumn && sources.contains(node->column()))
+                            node = make_column(sources.at(node->column()), node->type);
+                    });
+                    step.operand = std::move(operand);
+                }
+    }
 };
 
 void need(const Expr& expr, Needed& needed) {
@@ -129,6 +144,11 @@ void prune_project(LogicalProject& project, Needed& needed) {
     std::erase_if(project.items, [&](const ProjectItem& item) {
         return !needed.contains(item.column.id) && !is_volatile(*item.expr);
     });
+    std::map<ColumnId, ColumnId> sources;
+    for (const ProjectItem& item : project.items)
+        if (!needed.parts.empty() && item.expr->kind == ExprKind::kColumn)
+            sources[item.column.id] = item.expr->column();
+    needed.rename_operands(sources);
     for (const ProjectItem& item : project.items) {
         if (item.expr->kind == ExprKind::kColumn)
             needed.pass_on(item.expr->column(), needed, item.column.id);
@@ -207,8 +227,12 @@ void prune(LogicalPtr& plan, Needed needed) {
             if (set.is_append()) prune_append(set, needed);
             for (std::size_t i = 0; i < op.children.size(); ++i) {
                 Needed of_arm = set.is_append() ? Needed() : Needed::all_of(set.inputs[i]);
-                for (std::size_t at = 0; set.is_append() && at < set.columns.size(); ++at)
+                std::map<ColumnId, ColumnId> sources;
+                for (std::size_t at = 0; set.is_append() && at < set.columns.size(); ++at) {
                     of_arm.pass_on(set.inputs[i][at], needed, set.columns[at].id);
+                    if (!needed.parts.empty()) sources[set.columns[at].id] = set.inputs[i][at];
+                }
+                of_arm.rename_operands(sources);
                 prune(op.children[i], std::move(of_arm));
             }
             return;
