@@ -107,10 +107,10 @@ def test_each_kind_of_search_gets_its_index(cluster):
         "btree (owner)": "DELETE FROM owner WHERE id = 0",
         "btree (at)": "SELECT max(at) FROM event",
     }
-    first, last = shop(cluster, "kinds", "CREATE TABLE owner AS SELECT generate_series(0, 40000) AS id",
+    first, last = shop(cluster, "kinds", "CREATE TABLE owner AS SELECT generate_series(0, 12000) AS id",
                        "ALTER TABLE owner ADD PRIMARY KEY (id)",
                        """CREATE TABLE item AS SELECT id, id AS owner, note COLLATE "en-x-icu" AS named, note COLLATE "en-x-icu" AS sorted,
-                          note AS title, customer AS seen, '10.0.0.0'::inet + id AS address FROM sale""",
+                          note AS title, customer AS seen, '10.0.0.0'::inet + id AS address FROM sale WHERE id <= 12000""",
                        "ALTER TABLE item ADD FOREIGN KEY (owner) REFERENCES owner",
                        "CREATE TABLE event (kind int, at int) PARTITION BY LIST (kind)",
                        *[f"CREATE TABLE event_{kind} PARTITION OF event FOR VALUES IN ({kind})" for kind in range(7)],
@@ -128,8 +128,10 @@ def test_an_automatic_index_stays_only_if_it_helps(cluster):
     busy, _ = shop(cluster, "busy")
     idle, _ = shop(cluster, "idle")
     slow = "SELECT max(note) FROM sale WHERE customer = 7"
-    wait_until(lambda: idle.sql(*[slow] * 20, "SELECT 1 FROM aerolith.index_advice WHERE saved_ms > 100"))
+    
     busy.sql("SELECT aerolith.set_cluster_setting('aerolith.auto_index', 'on')")
+    # The workload continues until the trial begins, because a new plan would replace the advice of the old one.
+    wait_until(lambda: idle.sql(*[f"/*+ SeqScan(sale) */ {slow}"] * 20, "SELECT 1 FROM aerolith.index_trials"))
     wait_until(lambda: busy.sql(*[slow] * 20, f"SELECT 1 {PLANS} AND hints ~ 'auto_' AND calls > 200"))
     busy.sql("SELECT aerolith.set_cluster_setting('aerolith.index_trial_period', '1s')")
     for database, state, indexes in [(busy, "kept", 1), (idle, "dropped", 0)]:
