@@ -9,6 +9,7 @@
 namespace aerolith {
 
 // The layers above define these types, and implement the functions.
+class DistanceSearch;
 class DurableJob;
 class Estimator;
 class IndexSearchResult;
@@ -18,6 +19,7 @@ class Operator;
 class RowCursor;
 class StatementContext;
 class TableFormat;
+class TermList;
 enum class WaitPolicy : std::uint8_t;
 struct AccessPath;
 struct ExecContext;
@@ -35,6 +37,8 @@ struct RowSearch;
 using IndexEntryVisitor = std::function<Status(std::string_view key, std::string_view value)>;
 /// Calls the visitor for each entry of an index, in key order.
 using IndexEntrySource = std::function<Status(const IndexEntryVisitor&)>;
+/// Appends the terms of a value that is not NULL to the list.
+using TermFunction = std::function<Status(Datum value, TermList& out)>;
 
 /// The implementation of an index access method: how an index is defined, written, built, planned and searched. A
 /// function may be null unless it is marked as required. See docs/internals/adding-an-index-kind.md.
@@ -98,6 +102,29 @@ struct IndexKind {
     /// Compares the index with its locked table for aerolith.scrub(). Fails with XX002 on a mismatch.
     Status (*check)(const RelationPtr& table, const IndexDescriptor& index,
                     StatementContext& context) = nullptr;
+
+    /// Checks and normalizes the storage parameters of `index`. `old` is the index before ALTER INDEX, or null.
+    Status (*accept_options)(IndexDescriptor& index, const IndexDescriptor* old,
+                             StatementContext& context) = nullptr;
+
+    /// For a kind with postings of one column: returns the function that replaces OperatorClass::terms. That function
+    /// also appends `row_prefix_bytes` bytes to TermList::row, by which the postings of a term are then sorted first.
+    Result<TermFunction> (*make_terms)(const IndexDescriptor& index,
+                                       ExecContext& context) = nullptr;
+    std::size_t row_prefix_bytes = 0;
+    /// Returns whether only the session's thread can compute the terms of `index`.
+    bool (*needs_session)(const IndexDescriptor& index) = nullptr;
+
+    /// Returns a path that provides the order `first` exactly, or nullopt. `first` is an ascending function call.
+    std::optional<AccessPath> (*distance_path)(const LogicalScan& scan,
+                                               const IndexDescriptor& index,
+                                               const IndexExpressions* expressions,
+                                               const OrderKey& first) = nullptr;
+    /// Opens the search of such a path for `origin`, which is not NULL. Returns null if the table must be read
+    /// instead. Required with `distance_path`; see executor/operators/distance_scan.h.
+    Result<std::unique_ptr<DistanceSearch>> (*distance_search)(const PhysicalScan& node,
+                                                               const Value& origin,
+                                                               ExecContext& context) = nullptr;
 };
 
 }  // namespace aerolith

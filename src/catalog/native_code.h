@@ -10,6 +10,10 @@
 // to the code by name, as CREATE TYPE does for the constructors of a range type. No other statement can.
 namespace aerolith {
 
+class BindContext;
+class Evaluator;
+struct ExecContext;
+struct Expr;
 struct SpatialClass;
 
 /// A base type of an extension.
@@ -63,6 +67,11 @@ struct NativeFunction {
     /// May be set with kUsesSession. If it returns false, the kernel does not use the session in the running statement,
     /// whose plan may then evaluate it on other threads and nodes.
     Result<bool> (*needs_session)(EvalContext& session) = nullptr;
+    /// Called for each call that the binder has resolved. It may reject the call. If `make_evaluator` is set, it may
+    /// also append constants to the arguments, which SQL can neither write nor see.
+    Status (*bind)(BindContext& context, Expr& call) = nullptr;
+    /// Replaces `kernel` in the executor, for a stable function that reads at the statement's snapshot.
+    std::unique_ptr<Evaluator> (*make_evaluator)(const Expr& call, ExecContext& context) = nullptr;
 
     std::string_view name() const {
         return std::string_view(declaration).substr(0, declaration.find('('));

@@ -161,6 +161,8 @@ struct StatementState {
     bool in_turn = false;        // rows must be processed one at a time
     /// Set for one-off scans such as a dump, which should neither fill the cache nor build columnar segments.
     bool reads_once = false;
+    /// Data that a feature has read once for the statement, by the name of the feature.
+    std::map<std::string_view, std::shared_ptr<void>> feature_caches;
 
     /// The constraint checks, referential actions and AFTER triggers to run at the end of the statement.
     EventQueue events;

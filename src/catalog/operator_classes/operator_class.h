@@ -44,6 +44,9 @@ struct OperatorClass {
     bool uses_keys =
         false;  ///< values and operands are passed in their key encoding; see term_input()
     const VectorDistance* distance = nullptr;  ///< set for a class of a vector index
+    /// The float4 distances that an inverted index can sort by; only `function` and `side` are set. Each is at least 1
+    /// minus the fraction of the other operand's terms that the indexed value has, and is 1 if it has none of them.
+    std::span<const TermOperator> term_distances = {};
 
     /// Returns the OID in pg_opfamily, for a class of an extension.
     Oid family() const { return oid + 1; }

@@ -15,6 +15,7 @@ class TermList {
     void clear() {
         bytes_.clear();
         ends_.clear();
+        row.clear();
     }
     /// Sets the column number for the terms added from now on.
     void set_column(std::size_t column) { column_ = static_cast<char>(column); }
@@ -31,6 +32,9 @@ class TermList {
     }
     /// Returns the distinct terms in sorted order.
     std::vector<std::string_view> sorted() const;
+
+    /// For the terms of a table row: the row as their postings store it. See RowTerms::read().
+    std::string row;
 
   private:
     std::string bytes_;

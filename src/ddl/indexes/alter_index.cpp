@@ -1,3 +1,4 @@
+#include "catalog/index_methods.h"
 #include "catalog/index_names.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
@@ -68,6 +69,8 @@ Status set_index_options(const ast::AlterTableStatement& statement, StatementCon
             std::ranges::move(TRY(index_storage({command.options, {}, index.method}, context)),
                               std::back_inserter(index.options));
     }
+    if (const auto accept_options = method_of(index).kind->accept_options)
+        TRY(accept_options(index, place.index, context));
     return context.save(changed);
 }
 

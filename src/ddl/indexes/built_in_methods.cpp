@@ -4,6 +4,7 @@
 #include "ddl/indexes/vector_index.h"
 #include "executor/bitmap/index_search_result.h"
 #include "executor/inverted/inverted_writer.h"
+#include "executor/inverted/term_distance.h"
 #include "executor/operators/operators.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/vectors/vector_space.h"
@@ -29,7 +30,9 @@ constexpr IndexKind kInvertedKind{.has_postings = true,
                                   .path = inverted_path,
                                   .search = IndexSearchResult::open_terms,
                                   .vacuum = compact_inverted,
-                                  .check = check_inverted};
+                                  .check = check_inverted,
+                                  .distance_path = term_distance_path,
+                                  .distance_search = open_term_distance_search};
 
 /// One entry for each row, with a cached graph for nearest-neighbor searches.
 constexpr IndexKind kVectorKind{.accept_column = accept_vector_column,

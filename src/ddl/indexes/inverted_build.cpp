@@ -25,7 +25,7 @@ class TermGatherer final : public IndexRowConsumer {
 
     Status add(const IndexedRow& row) override {
         TRY(terms_.read(row, list_));
-        return run_.add(list_, posted_row(row.key));
+        return run_.add(list_, list_.row);
     }
     void end_part() override { run_.end_piece(); }
 
@@ -88,25 +88,6 @@ Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, 
                           maintenance_workers(*table, context));
 }
 
-/// Rebuilds the index online: replaces all index entries that the transaction's snapshot sees with one sorted run built
-/// from the rows at that snapshot. Takes no row locks and allows concurrent writes. Terms that a row gains after the
-/// snapshot are in the index's tail (the postings stored one per key), and any such key erased here is covered by the
-/// run.
-/// REQUIRES: every transaction that writes to the table after the snapshot maintains the index, and no pending-list
-/// merge runs concurrently.
-Status rebuild_inverted(const RelationPtr& table, const IndexDescriptor& index,
-                        StatementContext& context, Job& job) {
-    const Snapshot snapshot = context.transaction().advance_command();
-    const auto run = TRY(gather_terms(table, index, snapshot, context, job));
-    const std::unique_ptr<ExecContext> exec = context.make_exec_context();
-    exec->snapshot = snapshot;
-    const bool is_clean = TRY(erase_parts(index.storage, *exec));
-    if (is_clean && run->postings() == 0) return {};
-    // Writers that did not see a new index yet may have left stale terms in its tail.
-    return run->write_run(index.storage, is_clean ? snapshot.timestamp : Timestamp(), *exec,
-                          maintenance_workers(*table, context));
-}
-
 /// Returns the number of runs needed for each to cover about maintenance_work_mem of table data.
 std::size_t runs_for(const KeySpan& rows, StatementContext& context) {
     constexpr std::size_t kMax = 256;
@@ -121,6 +102,7 @@ class PostingCheck {
                  const PostingParts& parts, ExecContext& context)
         : table_(table),
           index_(index),
+          row_prefix_bytes_(kind_of(index).row_prefix_bytes),
           exact_through_(std::min(parts.exact_through.value_or(context.snapshot.timestamp),
                                   context.snapshot.timestamp)),
           context_(context) {}
@@ -154,7 +136,8 @@ class PostingCheck {
             if (found == expected)
                 is_there = true;
             else
-                TRY(check_left_over(found.second));
+                TRY(check_left_over(
+                    found.second.substr(std::min(row_prefix_bytes_, found.second.size()))));
             if (!TRY(reader->next())) reader = readers_.erase(reader);
         }
         return is_there;
@@ -182,6 +165,7 @@ class PostingCheck {
 
     const RelationDescriptor& table_;
     const IndexDescriptor& index_;
+    const std::size_t row_prefix_bytes_;
     const Timestamp exact_through_;
     ExecContext& context_;
     std::list<PostingReader> readers_;
@@ -195,6 +179,19 @@ Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job) {
     return add_inverted_run(table, index, KeySpan::of_prefix(index_prefix(table->storage)), context,
                             job);
+}
+
+Status rebuild_inverted(const RelationPtr& table, const IndexDescriptor& index,
+                        StatementContext& context, Job& job) {
+    const Snapshot snapshot = context.transaction().advance_command();
+    const auto run = TRY(gather_terms(table, index, snapshot, context, job));
+    const std::unique_ptr<ExecContext> exec = context.make_exec_context();
+    exec->snapshot = snapshot;
+    const bool is_clean = TRY(erase_parts(index.storage, *exec));
+    if (is_clean && run->postings() == 0) return {};
+    // Writers that did not see a new index yet may have left stale terms in its tail.
+    return run->write_run(index.storage, is_clean ? snapshot.timestamp : Timestamp(), *exec,
+                          maintenance_workers(*table, context));
 }
 
 Result<bool> step_inverted_build(const RelationPtr& table, const IndexDescriptor& index,

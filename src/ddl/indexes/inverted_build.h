@@ -10,6 +10,15 @@ namespace aerolith {
 Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job);
 
+/// Rebuilds the index online: replaces all index entries that the transaction's snapshot sees with one sorted run built
+/// from the rows at that snapshot. Takes no row locks and allows concurrent writes. Terms that a row gains after the
+/// snapshot are in the index's tail (the postings stored one per key), and any such key erased here is covered by the
+/// run.
+/// REQUIRES: every transaction that writes to the table after the snapshot maintains the index, and no pending-list
+/// merge runs concurrently.
+Status rebuild_inverted(const RelationPtr& table, const IndexDescriptor& index,
+                        StatementContext& context, Job& job);
+
 /// Implements IndexKind::build_step. A table that needs several runs takes one transaction for each run.
 Result<bool> step_inverted_build(const RelationPtr& table, const IndexDescriptor& index,
                                  IndexBuildProgress& progress, StatementContext& context,

@@ -480,6 +480,8 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         add_attribute_name(index, element.column);
     }
     TRY(check_method(index, index.unique));
+    if (const auto accept_options = method_of(index).kind->accept_options)
+        TRY(accept_options(index, nullptr, context_));
     TRY(choose_forms(index));
     index.stores_included = can_store_included(index);
     if (const std::size_t limit = kind_of(index).max_columns; index.columns.size() > limit)

@@ -1,5 +1,6 @@
 #include <optional>
 
+#include "catalog/native_code.h"
 #include "common/machine.h"
 #include "executor/expression/nodes.h"
 #include "executor/expression/slices.h"
@@ -178,6 +179,8 @@ class FunctionNode final : public Evaluator {
 }  // namespace
 
 EvaluatorPtr make_function_node(const Expr& expr, ExecContext& context) {
+    if (const NativeFunction* native = called_native(expr); native && native->make_evaluator)
+        return native->make_evaluator(expr, context);
     if (spreads_array(expr)) return make_variadic_node(expr, context);
     if (expr.call().function->spec->oid == kMaskedValueFunction)
         return make_mask_node(expr, context);

@@ -16,20 +16,24 @@ namespace {
 
 class InvertedWriter final : public IndexWriter {
   public:
-    InvertedWriter(const IndexedTable& table, const IndexDescriptor& index)
+    InvertedWriter(const IndexedTable& table, const IndexDescriptor& index,
+                   std::unique_ptr<PostingObserver> observer)
         : context_(table.context),
           index_(index),
           table_(table.format.table()),
           terms_(table, index),
-          tail_(index.storage, table.context.transaction) {}
+          tail_(index.storage, table.context.transaction),
+          observer_(std::move(observer)) {}
 
     Status change(const IndexedRow* before, const IndexedRow* after) override {
         if (loaded_rows_ && ++*loaded_rows_ > kRowsBeforeGathering) return gather(*after);
-        const bool stays = before && after && before->key == after->key;
-        if (stays && terms_.are_alike(*before, *after)) return {};
+        if (before && after && before->key == after->key && terms_.are_alike(*before, *after))
+            return {};
         TRY(read_terms(before, old_terms_));
         TRY(read_terms(after, new_terms_));
-        if (!before && TRY(add_pending(posted_row(after->key)))) return {};
+        TRY(report_change());
+        if (!before && TRY(add_pending(new_terms_.row))) return {};
+        const bool stays = old_terms_.row == new_terms_.row;
         const TemporaryWrites allowed(context_.transaction, table_);
         const Terms had = old_terms_.sorted(), has = new_terms_.sorted();
         // Postings that are only in a run are not erased. Checking the tail is cheaper than erasing, unless the table
@@ -37,12 +41,12 @@ class InvertedWriter final : public IndexWriter {
         bool erases_all = false;
         for (std::string_view term : had) {
             if (stays && std::ranges::binary_search(has, term)) continue;
-            erases_all = erases_all || TRY(tail_.may_have(term, posted_row(before->key)));
-            if (erases_all) TRY(tail_.erase(term, posted_row(before->key)));
+            erases_all = erases_all || TRY(tail_.may_have(term, old_terms_.row));
+            if (erases_all) TRY(tail_.erase(term, old_terms_.row));
         }
         for (std::string_view term : has) {
             if (!stays || !std::ranges::binary_search(had, term))
-                TRY(tail_.add(term, posted_row(after->key)));
+                TRY(tail_.add(term, new_terms_.row));
         }
         return {};
     }
@@ -52,8 +56,10 @@ class InvertedWriter final : public IndexWriter {
     Status end_load() override {
         loaded_rows_.reset();
         const std::unique_ptr<RunBuilder> gathered = std::move(gathered_);
-        if (!gathered) return {};
+        if (!gathered && !observer_) return {};
         const TemporaryWrites allowed(context_.transaction, table_);
+        if (observer_) TRY(observer_->flush());
+        if (!gathered) return {};
         constexpr double kBytesInTail = 64;
         if (static_cast<double>(gathered->postings()) * kBytesInTail <= pending_limit())
             return gathered->write_tail(index_.storage, context_.transaction);
@@ -67,6 +73,13 @@ class InvertedWriter final : public IndexWriter {
     Status read_terms(const IndexedRow* row, TermList& list) {
         list.clear();
         return row ? terms_.read(*row, list) : Status();
+    }
+
+    Status report_change() {
+        if (!observer_) return {};
+        const TemporaryWrites allowed(context_.transaction, table_);
+        TRY(observer_->change(old_terms_, new_terms_));
+        return loaded_rows_ ? Status() : observer_->flush();
     }
 
     /// Every search reads the whole pending list, so SERIALIZABLE writers would all conflict.
@@ -96,8 +109,10 @@ class InvertedWriter final : public IndexWriter {
                 RunBuilder::memory_of(context_.eval),
                 std::make_shared<SortedBatches>(context_.transaction.spill_space(),
                                                 context_.transaction.session().cancel()));
+        old_terms_.clear();
         TRY(terms_.read(row, new_terms_));
-        return gathered_->add(new_terms_, posted_row(row.key));
+        TRY(report_change());
+        return gathered_->add(new_terms_, new_terms_.row);
     }
 
     /// Returns an empty string if the option is not set.
@@ -121,6 +136,7 @@ class InvertedWriter final : public IndexWriter {
     const RelationDescriptor& table_;
     RowTerms terms_;
     TailWriter tail_;
+    const std::unique_ptr<PostingObserver> observer_;  // may be null
     TermList old_terms_, new_terms_;
     std::optional<std::size_t> loaded_rows_;  // during a load
     std::unique_ptr<RunBuilder> gathered_;
@@ -130,7 +146,13 @@ class InvertedWriter final : public IndexWriter {
 
 std::unique_ptr<IndexWriter> make_inverted_writer(const IndexedTable& table,
                                                   const IndexDescriptor& index) {
-    return std::make_unique<InvertedWriter>(table, index);
+    return make_observed_writer(table, index, nullptr);
+}
+
+std::unique_ptr<IndexWriter> make_observed_writer(const IndexedTable& table,
+                                                  const IndexDescriptor& index,
+                                                  std::unique_ptr<PostingObserver> observer) {
+    return std::make_unique<InvertedWriter>(table, index, std::move(observer));
 }
 
 }  // namespace aerolith

@@ -61,7 +61,33 @@ void PendingListMerger::close_leftover_lists(Oid database, const Catalog& catalo
                 indexes_[{database, oid, index.storage}].is_unfinished = true;
 }
 
+void PendingListMerger::request_merge(const Index& index, std::size_t bytes, ChangeMerge merge) {
+    const std::lock_guard lock(mutex_);
+    Request& request = requests_[index];
+    request.merge = merge;
+    const bool was_urgent = request.bytes >= kUrgentBytes;
+    request.bytes += bytes;
+    if (!was_urgent && request.bytes >= kUrgentBytes) service_->wake();
+}
+
+void PendingListMerger::run_requests() {
+    std::unique_lock lock(mutex_);
+    const std::map<Index, Request> requests = std::exchange(requests_, {});
+    lock.unlock();
+    for (const auto& each : requests) {
+        if (stop_.is_cancelled()) return;
+        bool has_more = false;
+        const Status merged = in_transaction(each.first, [&](ExecContext& context) -> Status {
+            const BackgroundWork background;
+            has_more = TRY(each.second.merge(each.first.storage, context));
+            return {};
+        });
+        if (merged.ok() && has_more) request_merge(each.first, kUrgentBytes, each.second.merge);
+    }
+}
+
 bool PendingListMerger::step() {
+    run_requests();
     std::unique_lock lock(mutex_);
     for (auto next = indexes_.begin(); next != indexes_.end() && !stop_.is_cancelled();) {
         const auto at = next++;

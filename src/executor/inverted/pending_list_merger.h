@@ -41,6 +41,12 @@ class PendingListMerger {
     /// Reports a new row with `postings` terms, and returns true if it may go to the index's pending list. The list
     /// never holds more than `most` postings from this node, however far merging lags.
     bool admits(const Index& index, std::size_t postings, std::size_t most);
+    /// Merges other changes that writers have appended to an index. Returns true if some remain.
+    using ChangeMerge = Result<bool> (*)(IndexId storage, ExecContext& context);
+    /// Schedules `merge` to run in a READ COMMITTED transaction of its own. It runs within Pace::every, or as soon as
+    /// the `bytes` of the requests add up to kUrgentBytes. It is not repeated after an error.
+    void request_merge(const Index& index, std::size_t bytes, ChangeMerge merge);
+    static constexpr std::size_t kUrgentBytes = 256 * 1024;
     /// Schedules the pending lists of the database's inverted indexes to be merged and disabled. Call at startup: the
     /// node may have stopped while they were in use.
     void close_leftover_lists(Oid database, const Catalog& catalog);
@@ -58,7 +64,12 @@ class PendingListMerger {
     std::size_t due(const Traffic& traffic) const {
         return traffic.is_open ? pace_.folded : pace_.busy;
     }
+    struct Request {
+        ChangeMerge merge = nullptr;
+        std::size_t bytes = 0;
+    };
     bool step();
+    void run_requests();
     Status run_round(const Index& index, bool stays_open);
     /// Runs `work` in a new transaction. Does not call it if the index has been dropped.
     Status in_transaction(const Index& index, const std::function<Status(ExecContext&)>& work);
@@ -70,6 +81,7 @@ class PendingListMerger {
     CancelToken stop_;
     std::mutex mutex_;
     std::map<Index, Traffic> indexes_;
+    std::map<Index, Request> requests_;
     std::unique_ptr<Service> service_;
 };
 

@@ -20,16 +20,25 @@ namespace aerolith {
 //   storage 02 run (u64 BE) term row  -> posting_block.h               a block, keyed by its last posting
 //   storage 03 epoch number (u64 BE)  -> timestamp (u64 LE) row term*  a new row in the pending list; each
 //                                                                      string follows its size (varint)
+//   storage 04 ..., storage 05 ...                                     see features/bm25/corpus_counts.h
 //
 // Every posting of a snapshot's rows is in at least one of the tail, a run and the pending list. A writer adds a row's
 // new terms to the tail and erases its lost terms there, so the tail has no stale postings. Runs and pending-list
 // entries are immutable and may be stale, so readers recheck the row. They are exact for rows that have not been
 // written since the oldest of their timestamps.
 
-enum class PostingKind : char { kRunEntry = 0, kTail = 1, kRunBlock = 2, kPending = 3 };
+enum class PostingKind : char {
+    kRunEntry = 0,
+    kTail = 1,
+    kRunBlock = 2,
+    kPending = 3,
+    kCountChange = 4,
+    kCount = 5,
+};
 std::string posting_prefix(IndexId storage, PostingKind kind);
 
 class PendingPostings;
+struct PrefetchedPostings;
 
 /// One component of an inverted index: the tail (one key per posting), a compressed sorted run, or an in-memory copy of
 /// the pending list.
@@ -37,6 +46,7 @@ struct PostingPart {
     std::string prefix;
     bool is_tail = false;  ///< true if each key holds one posting rather than a block
     std::shared_ptr<PendingPostings> pending = {};
+    std::shared_ptr<const PrefetchedPostings> prefetched = {};  ///< see prefetch_postings()
 
     static PostingPart tail(IndexId storage);
     static PostingPart run(IndexId storage, std::uint64_t number);

@@ -1,6 +1,7 @@
 #include "executor/inverted/posting_reader.h"
 #include "common/short_bytes.h"
 #include "executor/inverted/pending_list.h"
+#include "executor/inverted/prefetched_postings.h"
 
 namespace aerolith {
 
@@ -101,6 +102,7 @@ Status PostingReader::fetch(const std::string& start) {
 }
 
 Status PostingReader::read(KeySpan keys, std::size_t most) {
+    if (part_.prefetched && part_.prefetched->read(keys, most, batch_, is_last_batch_)) return {};
     auto cursor = TRY(context_.scan(std::move(keys)));
     TRY(cursor->next(batch_, most));
     is_last_batch_ = batch_.empty();

@@ -15,9 +15,13 @@ Status RowTerms::read(const IndexedRow& row, TermList& out) {
     auto next = computed.values.begin();
     for (std::size_t i = 0; i < index_.columns.size(); ++i) {
         const IndexColumn& column = index_.columns[i];
-        if (classes_.size() == i) classes_.push_back(TRY(operator_class_of(column)));
+        if (make_terms_ && !terms_of_kind_)
+            terms_of_kind_ = TRY(make_terms_(index_, table_.context));
+        if (!make_terms_ && classes_.size() == i)
+            classes_.push_back(TRY(operator_class_of(column)));
         out.set_column(i);
         const auto add = [&](Datum value) {
+            if (make_terms_) return terms_of_kind_(value, out);
             std::string key;
             return classes_[i]->terms(
                 term_input(classes_[i]->uses_keys, column.type.oid, value, key), out);
@@ -29,6 +33,7 @@ Status RowTerms::read(const IndexedRow& row, TermList& out) {
             TRY(add(values.at(row.row)));
         }
     }
+    out.row += posted_row(row.key);
     return {};
 }
 

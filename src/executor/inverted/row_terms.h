@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "executor/rows/index_writer.h"
 
@@ -14,9 +15,10 @@ inline std::string_view posted_row(std::string_view row_key) {
 class RowTerms {
   public:
     RowTerms(const IndexedTable& table, const IndexDescriptor& index)
-        : table_(table), index_(index) {}
+        : table_(table), index_(index), make_terms_(kind_of(index).make_terms) {}
 
     /// Replaces the contents of `out` with the row's terms. NULLs, and rows excluded by a partial index, have none.
+    /// If there are terms, TermList::row is the posted_row(), after the prefix from IndexKind::make_terms.
     Status read(const IndexedRow& row, TermList& out);
     /// Returns true if the rows certainly have the same terms because their indexed columns are identical. Evaluates no
     /// expressions.
@@ -27,6 +29,8 @@ class RowTerms {
 
     const IndexedTable table_;
     const IndexDescriptor& index_;
+    const decltype(IndexKind::make_terms) make_terms_;
+    TermFunction terms_of_kind_;  // replaces `classes_` if `make_terms_` is set
     std::vector<const OperatorClass*> classes_;
 };
 

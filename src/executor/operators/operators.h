@@ -39,6 +39,7 @@ OperatorPtr make_pushed_down_scan(const PhysicalScan& node, std::function<Operat
 OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);
 OperatorPtr make_gated_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_bitmap_scan(const PhysicalScan& node, ExecContext& context);
+OperatorPtr make_distance_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_nearest_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_vector_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_approximate_sort(const PhysicalSort& node, ExecContext& context);

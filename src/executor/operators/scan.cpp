@@ -183,6 +183,8 @@ class GatedScan final : public Operator {
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
     if (node.search) return make_bitmap_scan(node, context);
+    if (node.nearest_index && kind_of(*node.nearest_index).distance_search)
+        return make_distance_scan(node, context);
     if (node.nearest_index) return kind_of(*node.nearest_index).nearest_scan(node, context);
     if (node.distance) return make_nearest_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);

@@ -2,6 +2,7 @@
 
 #include <boost/algorithm/string/predicate.hpp>
 
+#include "catalog/index_methods.h"
 #include "catalog/key_forms.h"
 #include "executor/rows/bound_index_cache.h"
 #include "functions/misc/planned_calls.h"
@@ -126,6 +127,9 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
 }
 
 bool IndexKeys::is_parallel_safe(const IndexDescriptor& index) {
+    if (const auto needs_session = kind_of(index).needs_session;
+        needs_session && needs_session(index))
+        return false;
     if (!has_expressions(index)) return true;
     const Result<Index*> prepared = prepare(index);
     const auto uses_session = [](const Expr& node) {

@@ -128,6 +128,15 @@ constexpr TermOperator kTrigramOperators[] = {
     similarity_operator("strict_word_similarity_commutator_op", 0, kStrictWordThreshold),
 };
 
+constexpr TermOperator kTrigramDistances[] = {
+    {.side = 0, .function = "similarity_dist"},
+    {.side = 1, .function = "similarity_dist"},
+    {.side = 1, .function = "word_similarity_dist_op"},
+    {.side = 0, .function = "word_similarity_dist_commutator_op"},
+    {.side = 1, .function = "strict_word_similarity_dist_op"},
+    {.side = 0, .function = "strict_word_similarity_dist_commutator_op"},
+};
+
 }  // namespace
 
 OperatorClass trigram_class(std::string_view name, std::string_view method) {
@@ -136,7 +145,8 @@ OperatorClass trigram_class(std::string_view name, std::string_view method) {
             .is_default = false,
             .terms = trigram_terms,
             .operators = kTrigramOperators,
-            .method = method};
+            .method = method,
+            .term_distances = kTrigramDistances};
 }
 
 }  // namespace aerolith

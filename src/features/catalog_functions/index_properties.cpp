@@ -19,7 +19,8 @@ Value no_answer() {
 bool lacks(const IndexDescriptor& index, std::string_view property) {
     if (const IndexKind& kind = kind_of(index); !kind.is_ordered && !uses_zone_maps(index))
         return !(property == "bitmap_scan" && kind.search) &&
-               !(property == "index_scan" && kind.nearest_scan);
+               !(property == "index_scan" &&
+                 (kind.nearest_scan || (kind.distance_search && !kind.search)));
     const bool is_hash = index.method == "hash", is_brin = index.method == "brin";
     if (is_among(property, {"asc", "desc", "nulls_first", "nulls_last", "orderable", "returnable",
                             "search_array", "clusterable"}))

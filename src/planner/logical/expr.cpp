@@ -1,5 +1,6 @@
 #include "planner/logical/expr.h"
 
+#include "catalog/routine.h"
 #include "functions/type_functions.h"
 #include "planner/logical/deep_trees.h"
 #include "planner/logical/operators.h"
@@ -163,6 +164,12 @@ ExprPtr make_expr(ExprKind kind, Type type, std::vector<ExprPtr> children, int l
 ExprPtr make_function_call(FunctionCall call, Type type, std::vector<ExprPtr> arguments,
                            int location) {
     return make_expr(ExprKind::kFunction, type, std::move(arguments), location, call);
+}
+
+const NativeFunction* called_native(const Expr& expr) {
+    const ScalarFunction* function =
+        expr.kind == ExprKind::kFunction ? expr.call().function : nullptr;
+    return function && function->routine ? function->routine->native : nullptr;
 }
 
 ExprPtr conjunction(std::vector<ExprPtr> conditions) {

@@ -22,6 +22,7 @@ using ColumnId = std::uint32_t;
 struct Collation;
 struct Expr;
 struct LogicalOp;
+struct NativeFunction;    // catalog/native_code.h
 struct PhysicalSubquery;  // physical/plan.h
 struct QueryRecord;       // deparse/query_record.h
 using ExprPtr = std::unique_ptr<Expr>;
@@ -276,6 +277,9 @@ inline bool is_equality_call(const Expr& expr) {
 inline bool is_call_of(const Expr& expr, Oid function) {
     return expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function;
 }
+
+/// Returns the function of an extension that the expression calls, and null for any other expression.
+const NativeFunction* called_native(const Expr& expr);
 
 /// Returns the AND of all conditions, flattening nested ANDs. Returns `true` for an empty list.
 ExprPtr conjunction(std::vector<ExprPtr> conditions);

@@ -74,8 +74,9 @@ struct PhysicalScan : PhysicalNode {
     // For a nearest-neighbor scan: the distance to sort by, over the output slots; else null
     ExprPtr distance;
     /// The index whose IndexKind::nearest_scan returns the rows, in approximately ascending `distance` from
-    /// `range.shape`. Points into `table`. `index` is then null.
+    /// `range.shape`. Points into `table`. `index` is then null. With IndexKind::distance_search, the order is exact.
     const IndexDescriptor* nearest_index = nullptr;
+    std::size_t nearest_column = 0;  ///< the column of `nearest_index` that `distance` reads
     /// A condition that reads no slots. If it is not true, no row can match and the scan is skipped. May be null.
     ExprPtr gate;
     /// For each output slot with large values: the paths of the only parts that must be read.

@@ -337,11 +337,19 @@ void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
         path.seeks = kSeeksToFirstRow;
         paths.push_back(std::move(path));
     }
-    if (first.precision != OrderKey::Precision::kRelaxed) return;
+    const bool is_relaxed = first.precision == OrderKey::Precision::kRelaxed;
+    if (first.descending || first.nulls_first || first.expr->kind != ExprKind::kFunction) return;
     for (const IndexDescriptor& index : scan.table->indexes) {
         const IndexExpressions* expressions = expressions_of(scan, index);
-        const auto find_path = kind_of(index).nearest_path;
-        if (!find_path || !is_searchable(index, *scan.table) ||
+        const IndexKind& kind = kind_of(index);
+        const auto find_path =
+            is_relaxed && kind.nearest_path ? kind.nearest_path : kind.distance_path;
+        // A scan by distance reads the whole table if such a condition leaves too few rows.
+        const auto searches_index = [&](const AccessPath& other) {
+            return other.search && other.search->rows.index == &index;
+        };
+        if (!find_path || std::ranges::any_of(paths, searches_index) ||
+            !is_searchable(index, *scan.table) ||
             !has_all_matching_rows(conditions, index, expressions))
             continue;
         std::optional<AccessPath> path = find_path(scan, index, expressions, first);

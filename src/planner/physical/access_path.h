@@ -30,6 +30,7 @@ struct AccessPath {
     const Expr* distance =
         nullptr;  ///< for a nearest-neighbor scan: the distance expression that the rows are sorted by
     const IndexDescriptor* nearest_index = nullptr;  ///< see PhysicalScan::nearest_index
+    std::size_t nearest_column = 0;
 };
 
 /// Returns whether the range has two bounds and depends on a parameter. The planner assumes that such a range is
@@ -60,6 +61,10 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan, const Condition
                                         const IndexDescriptor& index,
                                         const IndexExpressions* expressions,
                                         const Estimator& estimator);
+/// Implements IndexKind::distance_path for an inverted index, with OperatorClass::term_distances.
+std::optional<AccessPath> term_distance_path(const LogicalScan& scan, const IndexDescriptor& index,
+                                             const IndexExpressions* expressions,
+                                             const OrderKey& first);
 
 /// Returns a path that combines several indexes, for the branches of an OR or for different conditions. Returns nullopt
 /// if a single index is as good, unless `may_use` is set. That limits the indexes; null stands for the table's key.
@@ -67,8 +72,8 @@ std::optional<AccessPath> bitmap_path(
     const LogicalScan& scan, const ConditionList& conditions, const Estimator& estimator,
     const std::function<bool(const IndexDescriptor*)>& may_use = {});
 
-/// Appends nearest-neighbor paths, if the sort key `first` is the distance of a spatial column from a point, or
-/// is relaxed and an IndexKind::nearest_path provides it.
+/// Appends nearest-neighbor paths, if the sort key `first` is the distance of a spatial column from a point, if an
+/// IndexKind::distance_path provides it, or if it is relaxed and an IndexKind::nearest_path provides it.
 void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
                        const OrderKey& first, const Estimator& estimator,
                        std::vector<AccessPath>& paths);

@@ -77,6 +77,24 @@ class TermMatcher {
         return match_operator(condition, call.op, *call.comparison, true);
     }
 
+    std::optional<AccessPath> match_distance(const Expr& call) const {
+        for (std::size_t column = 0; column < index_.columns.size(); ++column) {
+            const Result<const OperatorClass*> served = operator_class_of(index_.columns[column]);
+            if (!served.ok()) continue;
+            for (const TermOperator& op : (*served)->term_distances) {
+                if (!calls_term_operator(op, call, nullptr, *call.call().function) ||
+                    !is_column(*call.children[op.side], column) ||
+                    !usable_bound(scan_.columns, *call.children[1 - op.side]))
+                    continue;
+                AccessPath path{
+                    .distance = &call, .nearest_index = &index_, .nearest_column = column};
+                path.range.shape = call.children[1 - op.side]->clone();
+                return path;
+            }
+        }
+        return std::nullopt;
+    }
+
   private:
     std::optional<TermCondition> match_parts(const Expr& condition) const {
         TermCondition joined{.any = condition.kind == ExprKind::kOr};
@@ -152,6 +170,12 @@ ExprPtr index_condition(const Expr& condition, const TermCondition& served) {
 }
 
 }  // namespace
+
+std::optional<AccessPath> term_distance_path(const LogicalScan& scan, const IndexDescriptor& index,
+                                             const IndexExpressions* expressions,
+                                             const OrderKey& first) {
+    return TermMatcher(scan, index, expressions).match_distance(*first.expr);
+}
 
 std::optional<AccessPath> inverted_path(const LogicalScan& scan, const ConditionList& conditions,
                                         const IndexDescriptor& index,

@@ -1,3 +1,4 @@
+#include "catalog/native_code.h"
 #include "common/clip_text.h"
 #include "planner/deparse/json_syntax.h"
 #include "planner/deparse/node_simplicity.h"
@@ -134,6 +135,10 @@ class ExprPrinter {
     }
     std::string print_call(const Expr& expr) const {
         const FunctionCall& call = expr.call();
+        if (const NativeFunction* native = called_native(expr);
+            native && native->bind && !native->operators.empty() && expr.children.size() >= 2)
+            return fmt::format("({} {} {})", print(*expr.children[0]), native->operators[0].name,
+                               print(*expr.children[1]));
         if (call.op && expr.children.size() == 2)
             return fmt::format("({} {} {})", print(*expr.children[0]), call.op->name,
                                print(*expr.children[1]));

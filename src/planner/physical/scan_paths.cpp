@@ -365,6 +365,7 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     scan->repetition = op.repetition;
     scan->index = path.index;
     scan->nearest_index = path.nearest_index;
+    scan->nearest_column = path.nearest_column;
     scan->unique_lookup = path.unique_lookup;
     scan->by_ctid = path.by_ctid;
     scan->index_only = choice.index_only;

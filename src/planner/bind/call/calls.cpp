@@ -152,6 +152,7 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
                             call.variadic || resolved.variadic_from >= 0, call.sql_syntax},
                            {resolved.result}, std::move(arguments), call.location);
     TRY(apply_json_casts(context, resolved.oid(), *bound));
+    TRY(bind_native_call(context, *bound));
     return bound;
 }
 
@@ -167,6 +168,11 @@ Status deduce_void_parameters(BindContext& context, const ast::FunctionCall& cal
 }
 
 }  // namespace
+
+Status bind_native_call(BindContext& context, Expr& call) {
+    const NativeFunction* native = called_native(call);
+    return native && native->bind ? native->bind(context, call) : Status();
+}
 
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall& call,
                                   std::span<const ExprPtr> arguments, std::string_view noun) {

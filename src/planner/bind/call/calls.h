@@ -30,4 +30,7 @@ Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call)
 Result<ExprPtr> call_builtin(BindContext& context, std::string_view name,
                              std::vector<ExprPtr> arguments, int location);
 
+/// Passes a resolved call of a function or an operator to its NativeFunction::bind, if it has one.
+Status bind_native_call(BindContext& context, Expr& call);
+
 }  // namespace aerolith

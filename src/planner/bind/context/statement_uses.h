@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "common/scoped_value.h"
@@ -39,7 +40,17 @@ class StatementUses {
 
     /// Records that plan column `id` is column `attribute` of `table`.
     void remember_source(ColumnId id, Oid table, std::int16_t attribute) {
-        sources_[id] = {table, attribute, check_as_};
+        const Origin origin = origin_of(id).value_or(Origin{table, attribute});
+        sources_[id] = {table, attribute, check_as_, origin};
+    }
+    struct Origin {
+        Oid table;
+        std::int16_t attribute;
+    };
+    /// Returns the table column that plan column `id` passes on unchanged, also through views, or nullopt.
+    std::optional<Origin> origin_of(ColumnId id) const {
+        const auto source = sources_.find(id);
+        return source == sources_.end() ? std::nullopt : std::optional(source->second.origin);
     }
     /// Records that column `to` comes from the same table column as `from`.
     void copy_source(ColumnId from, ColumnId to);
@@ -97,6 +108,7 @@ class StatementUses {
         Oid table;
         std::int16_t attribute;
         Oid role;
+        Origin origin;
         bool is_read = false;
     };
     RelationAccess& access_as(Oid relation, Oid role);

@@ -299,6 +299,7 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
         TRY(use_set_operator(context, *call, place));
         return call;
     }
+    TRY(bind_native_call(context, *call));
     const Routine* routine = call->call().function->routine;
     ExprPtr inlined =
         routine ? inline_call(context, *routine, known_routines, call->children, op.location)
