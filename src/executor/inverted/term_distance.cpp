@@ -1,6 +1,7 @@
 #include "executor/inverted/term_distance.h"
 
 #include <deque>
+#include <queue>
 
 #include "catalog/operator_classes/operator_class.h"
 #include "common/short_bytes.h"
@@ -41,27 +42,24 @@ class SharedTermSearch final : public DistanceSearch {
 
     /// Merges the posting lists. A posting that is in several parts counts twice, which only lowers a bound.
     Status count_terms(const PostingParts& index) {
-        std::deque<PostingReader> readers;
-        std::vector<PostingReader*> heap;
-        for (const PostingPart& part : index.parts)
-            for (const std::string& term : terms_)
-                if (TRY(readers.emplace_back(part, term, context_).next()))
-                    heap.push_back(&readers.back());
         const auto is_after = [](const PostingReader* left, const PostingReader* right) {
             return compare_short(left->row(), right->row()) > 0;
         };
-        std::make_heap(heap.begin(), heap.end(), is_after);
+        std::priority_queue<PostingReader*, std::vector<PostingReader*>, decltype(is_after)> heap;
+        std::deque<PostingReader> readers;
+        for (const PostingPart& part : index.parts)
+            for (const std::string& term : terms_)
+                if (TRY(readers.emplace_back(part, term, context_).next()))
+                    heap.push(&readers.back());
         WorkCounter work;
         for (std::string row; !heap.empty();) {
-            row = heap.front()->row();
+            row = heap.top()->row();
             std::size_t shared = 0;
-            for (; !heap.empty() && equal_short(heap.front()->row(), row); ++shared) {
+            for (; !heap.empty() && equal_short(heap.top()->row(), row); ++shared) {
                 work.add();
-                std::pop_heap(heap.begin(), heap.end(), is_after);
-                if (TRY(heap.back()->next()))
-                    std::push_heap(heap.begin(), heap.end(), is_after);
-                else
-                    heap.pop_back();
+                PostingReader* reader = heap.top();
+                heap.pop();
+                if (TRY(reader->next())) heap.push(reader);
             }
             add(row, std::min(shared, terms_.size()));
         }
