@@ -20,6 +20,7 @@ class RowCursor;
 class StatementContext;
 class TableFormat;
 class TermList;
+class Transaction;
 enum class WaitPolicy : std::uint8_t;
 struct AccessPath;
 struct ExecContext;
@@ -33,6 +34,7 @@ struct LogicalScan;
 struct OrderKey;
 struct PhysicalScan;
 struct RowSearch;
+struct Snapshot;
 
 using IndexEntryVisitor = std::function<Status(std::string_view key, std::string_view value)>;
 /// Calls the visitor for each entry of an index, in key order.
@@ -96,8 +98,11 @@ struct IndexKind {
     /// Returns the operator for such a path. Required with `nearest_path`.
     std::unique_ptr<Operator> (*nearest_scan)(const PhysicalScan& node,
                                               ExecContext& context) = nullptr;
+    /// Answers a request of another node's search, and must validate it; see executor/distributed/index_reads.h.
+    Result<std::string> (*serve)(std::string_view request, Transaction& transaction,
+                                 const Snapshot& snapshot) = nullptr;
 
-    /// Compacts the index for VACUUM, in a transaction of its own, unless `policy` forbids waiting for the table.
+    /// Compacts the index for VACUUM, in transactions of its own, unless `policy` forbids waiting for the table.
     Status (*vacuum)(Oid table, Oid index, WaitPolicy policy, StatementContext& context) = nullptr;
     /// Compares the index with its locked table for aerolith.scrub(). Fails with XX002 on a mismatch.
     Status (*check)(const RelationPtr& table, const IndexDescriptor& index,

@@ -6,6 +6,10 @@
 
 namespace aerolith {
 
+/// The distances that an ivfflat index supports. The code of a value begins with its bits for kHamming, and otherwise with
+/// its elements as floats, which for kCosine are scaled to unit length.
+enum class VectorMetric : std::uint8_t { kOther, kEuclidean, kInnerProduct, kCosine, kHamming };
+
 /// The distance of an operator class of a vector index. A search compares *codes*: values in a form that is fast to
 /// compare. Codes are never stored in index entries, so their format may change with the version of the cache files.
 struct VectorDistance {
@@ -20,6 +24,7 @@ struct VectorDistance {
     /// distances are undefined.
     bool (*encode)(std::string_view value, std::size_t dimensions, std::string& code) = nullptr;
     Measure measure = nullptr;
+    VectorMetric metric = VectorMetric::kOther;
 };
 
 }  // namespace aerolith

@@ -10,12 +10,17 @@ foreach(prefix api_tokens/ backups/ catalog_functions/address_names catalog_func
     list(APPEND cold ${prefix})
   endif()
 endforeach()
+file(GLOB kernels RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ivfflat/kernels.cpp)
 
 aerolith_library(features DEPENDS aerolith_session
   PCH session
   SPLIT_AT cl l q
   COLD ${cold}
-  HOT support/databases/data_copier)
+  HOT support/databases/data_copier
+  SEPARATE ${kernels})
+if(kernels)
+  aerolith_multiversioned(${kernels})
+endif()
 # For dblink and postgres_fdw, for the subcommands that query a running node, and for tests.
 aerolith_package(pq HEADER libpq-fe.h SUFFIXES postgresql LIBRARIES pq)
 target_link_libraries(aerolith_features PRIVATE postgresql_facts pkg_pq)

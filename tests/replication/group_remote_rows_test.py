@@ -142,6 +142,27 @@ def test_vector_graphs_have_exactly_the_snapshot(cluster, member, outsider):
     check(6, 99)
 
 
+def test_vector_lists_are_searched_where_they_are_stored(cluster, member, outsider):
+    outsider.sql("CREATE EXTENSION IF NOT EXISTS vector", "CREATE TABLE spot (id int PRIMARY KEY, v vector(2))",
+                 "CREATE INDEX ON spot USING ivfflat (v) WITH (lists = 20)",
+                 "INSERT INTO spot SELECT n, ARRAY[n % 50, n / 50] FROM generate_series(1, 2000) n", "VACUUM spot")
+    exact = ("SET enable_seqscan = off", "SET ivfflat.probes = 20")
+    nearest = "SELECT id FROM spot ORDER BY v <-> '[7.1,3.2]' LIMIT 2"
+    for node in outsider, member:
+        equal(node.sql(*exact, nearest), [(157,), (207,)])
+        plan = str(node.sql(*exact, f"EXPLAIN ANALYZE {nearest}"))
+        # Reading the lists from here would take a trip for each.
+        lists, trips = int(re.search(r"searched=(\d+)", plan)[1]), re.search(r"Round Trips: (\d+)", plan)
+        assert "Method: lists" in plan and int(trips[1] if trips else 0) < 12 < lists, plan
+    # The rest of the table is between the fetched rows, and takes no trip for each gap.
+    plan = str(outsider.sql(*exact, f"EXPLAIN ANALYZE {nearest} OFFSET 1999"))
+    assert "Method: table scan" in plan and int(re.search(r"Round Trips: (\d+)", plan)[1]) < 100, plan
+    writer = outsider.connect().cursor()
+    writer.execute("; ".join([*exact, "BEGIN", "INSERT INTO spot VALUES (0, '[7.1,3.2]')", "DELETE FROM spot WHERE id = 157", nearest]))
+    equal(writer.fetchall(), [(0,), (207,)])
+    writer.connection.close()
+
+
 def test_large_rows_and_long_histories_move(cluster, member, outsider):
     big = "repeat('x', 17000000)"
     outsider.sql("CREATE TABLE big (id int PRIMARY KEY, t text STORAGE plain, j jsonb COMPRESSION none, k text)",

@@ -53,6 +53,23 @@ class IndexedRowReader {
         return {};
     }
 
+    Status read_keys(std::span<const std::string_view> keys) {
+        for (RowBuffer row; !keys.empty();) {
+            batch_.clear();
+            for (; !keys.empty() && !batch_.full(kVectorSize); keys = keys.subspan(1))
+                if (TRY(exec_.transaction.get(exec_.snapshot, keys[0], row, &exec_.reads(),
+                                              keys.subspan(1))))
+                    batch_.add(keys[0], row.view());
+            batch_.finish();
+            if (batch_.empty()) break;
+            Chunk stored;
+            TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), numbers_, types_,
+                                stored));
+            TRY(add_stored(stored, [](std::size_t) {}));
+        }
+        return {};
+    }
+
   private:
     Status read_rows(const KeySpan& span, const Count& count) {
         for (const auto cursor = TRY(exec_.transaction.scan(exec_.snapshot, span));;) {
@@ -154,6 +171,14 @@ Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const
                         [&](std::size_t thread, std::size_t part) {
                             return workers[thread].read(parts[part], count);
                         });
+}
+
+Status gather_rows_at(const RelationPtr& table, const IndexDescriptor& index,
+                      std::span<const std::string_view> keys, const ExecContext& context,
+                      const MakeRowConsumer& make) {
+    IndexedRowReader reader(table, index, context, context.eval);
+    reader.begin(make, 1);
+    return reader.read_keys(keys);
 }
 
 }  // namespace aerolith

@@ -30,5 +30,9 @@ using MakeRowConsumer = std::function<std::unique_ptr<IndexRowConsumer>(const In
 Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                    const Snapshot& snapshot, StatementContext& context, Job& job,
                    const MakeRowConsumer& make);
+/// Like gather_rows(), for those of the rows with the storage keys `keys` that exist. Uses only the session's thread.
+Status gather_rows_at(const RelationPtr& table, const IndexDescriptor& index,
+                      std::span<const std::string_view> keys, const ExecContext& context,
+                      const MakeRowConsumer& make);
 
 }  // namespace aerolith

@@ -118,11 +118,6 @@ std::vector<IndexMethod> built_in_index_methods() {
          .oid = 15990,
          .parameters = {{"m", kInteger, 2, 100, 16, true},
                         {"ef_construction", kInteger, 4, 1000, 64, true}}},
-        {.name = "ivfflat",
-         .kind = &kVectorKind,
-         .extension = "vector",
-         .oid = 15991,
-         .parameters = {{"lists", kInteger, 1, 32768, 100, true}}},
     };
 }
 

@@ -11,7 +11,7 @@ namespace aerolith {
 Status accept_vector_column(IndexColumn& column, const IndexDescriptor& index,
                             std::string_view name, StatementContext& context);
 
-/// Builds this node's graph of a new vector index, so that the first search need not wait for it.
+/// Builds this node's graph of a new hnsw index, so that the first search need not wait for it.
 Status build_vector_graph(const RelationDescriptor& table, const IndexDescriptor& index,
                           const IndexEntrySource& entries, StatementContext& context);
 

@@ -2,6 +2,7 @@
 
 #include "common/fair_share.h"
 #include "common/metered.h"
+#include "executor/distributed/index_reads.h"
 #include "executor/vectors/vector_search.h"
 #include "runtime/fiber.h"
 
@@ -269,6 +270,8 @@ Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
             const auto request = TRY(read_request<SearchVectors>(reader));
             return encode_fields(TRY(serve_vector_search(request, *host_, cancel)));
         }
+        case FragmentRequest::kReadIndex:
+            return serve_index_read(TRY(read_request<ReadIndex>(reader)), *host_, cancel);
         default:
             return Error(SqlState::kProtocolViolation,
                          "received an unknown plan fragment request from another node");

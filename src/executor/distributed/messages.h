@@ -31,9 +31,10 @@ enum class FragmentRequest : std::uint8_t {
     kFetchKeys = 6,
     kTrace = 7,          ///< sets the parent trace span; has no response
     kSearchVectors = 8,  ///< belongs to no fragment; see vectors/vector_search.h
+    kReadIndex = 9,      ///< belongs to no fragment; see index_reads.h
 };
 
-inline constexpr std::uint8_t kFragmentVersion = 7;
+inline constexpr std::uint8_t kFragmentVersion = 8;
 inline constexpr std::size_t kAnswerBytes = 1 << 20;
 
 /// The work units (scan ranges or join partitions) of one join input whose output rows are stored on `node`.

@@ -51,11 +51,9 @@ NearEntries VectorSegment::search(const VectorQuery& query, VectorDistance::Meas
         is_visible = [this, at = query.at](std::uint32_t node) {
             return creations_[node] <= at && at < end_of(node);
         };
-    const double full_width = size() / kNodesPerWidth;
-    const double width = std::max(static_cast<double>(query.width), query.share * full_width);
     std::vector<NearNode> nodes;
-    if (has_graph() && width < full_width)
-        nodes = graph_.search(points, query.code, static_cast<std::size_t>(width), is_visible);
+    if (has_graph() && static_cast<double>(query.width) < size() / kNodesPerWidth)
+        nodes = graph_.search(points, query.code, query.width, is_visible);
     NearEntries result{.searched = size(), .used_graph = nodes.size() >= query.count};
     if (!result.used_graph) nodes = scan_points(points, query.code, query.count, is_visible);
     nodes.resize(std::min<std::size_t>(nodes.size(), query.count));

@@ -5,7 +5,7 @@
 #include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
 
-// A vector index has one entry per row, which the row's transaction writes like an entry of an ordered index. The key
+// An hnsw index has one entry per row, which the row's transaction writes like an entry of an ordered index. The key
 // is the index's prefix and the row's key without its table prefix. The value is an EntryValue whose only column,
 // number 0, is the indexed value. Everything else is a cache; see docs/internals/vector-indexes.md.
 namespace aerolith {
@@ -58,9 +58,8 @@ struct VectorQuery {
     Timestamp at;
     std::uint64_t count = 1;  ///< the number of entries to return; at least 1
     std::uint64_t width = 1;  ///< the number of nodes that a graph search keeps; at least `count`
-    double share = 0;  ///< the minimum work, as a fraction of the work of comparing all entries
 
-    void fields(auto& archive) { archive(code, at, count, width, share); }
+    void fields(auto& archive) { archive(code, at, count, width); }
 };
 
 struct NearEntry {

@@ -49,7 +49,6 @@ bool encode_bits(std::string_view stored, std::size_t dimensions, std::string& c
 
 struct IndexClass {
     std::string_view name, type;  // an empty type stands for bit
-    bool has_ivfflat;
     VectorDistance distance;
 };
 
@@ -59,20 +58,20 @@ constexpr auto kPlain = encode_embedding<false>, kUnit = encode_embedding<true>;
 
 // clang-format off
 constexpr IndexClass kIndexClasses[] = {
-    {"vector_l2_ops", "vector", true, {"l2_distance", kFloats, kPlain, dense_l2_squared}},
-    {"vector_ip_ops", "vector", true, {"vector_negative_inner_product", kFloats, kPlain, dense_negative_product}},
-    {"vector_cosine_ops", "vector", true, {"cosine_distance", kFloats, kUnit, dense_l2_squared}},
-    {"vector_l1_ops", "vector", false, {"l1_distance", kFloats, kPlain, dense_l1}},
-    {"halfvec_l2_ops", "halfvec", true, {"l2_distance", kHalves, kPlain, dense_l2_squared}},
-    {"halfvec_ip_ops", "halfvec", true, {"halfvec_negative_inner_product", kHalves, kPlain, dense_negative_product}},
-    {"halfvec_cosine_ops", "halfvec", true, {"cosine_distance", kHalves, kUnit, dense_l2_squared}},
-    {"halfvec_l1_ops", "halfvec", false, {"l1_distance", kHalves, kPlain, dense_l1}},
-    {"sparsevec_l2_ops", "sparsevec", false, {"l2_distance", kAny, kPlain, sparse_l2_squared}},
-    {"sparsevec_ip_ops", "sparsevec", false, {"sparsevec_negative_inner_product", kAny, kPlain, sparse_negative_product}},
-    {"sparsevec_cosine_ops", "sparsevec", false, {"cosine_distance", kAny, kUnit, sparse_l2_squared}},
-    {"sparsevec_l1_ops", "sparsevec", false, {"l1_distance", kAny, kPlain, sparse_l1}},
-    {"bit_hamming_ops", "", true, {"hamming_distance", kBits, encode_bits, bits_hamming}},
-    {"bit_jaccard_ops", "", false, {"jaccard_distance", kBits, encode_bits, bits_jaccard}},
+    {"vector_l2_ops", "vector", {"l2_distance", kFloats, kPlain, dense_l2_squared, VectorMetric::kEuclidean}},
+    {"vector_ip_ops", "vector", {"vector_negative_inner_product", kFloats, kPlain, dense_negative_product, VectorMetric::kInnerProduct}},
+    {"vector_cosine_ops", "vector", {"cosine_distance", kFloats, kUnit, dense_l2_squared, VectorMetric::kCosine}},
+    {"vector_l1_ops", "vector", {"l1_distance", kFloats, kPlain, dense_l1}},
+    {"halfvec_l2_ops", "halfvec", {"l2_distance", kHalves, kPlain, dense_l2_squared, VectorMetric::kEuclidean}},
+    {"halfvec_ip_ops", "halfvec", {"halfvec_negative_inner_product", kHalves, kPlain, dense_negative_product, VectorMetric::kInnerProduct}},
+    {"halfvec_cosine_ops", "halfvec", {"cosine_distance", kHalves, kUnit, dense_l2_squared, VectorMetric::kCosine}},
+    {"halfvec_l1_ops", "halfvec", {"l1_distance", kHalves, kPlain, dense_l1}},
+    {"sparsevec_l2_ops", "sparsevec", {"l2_distance", kAny, kPlain, sparse_l2_squared}},
+    {"sparsevec_ip_ops", "sparsevec", {"sparsevec_negative_inner_product", kAny, kPlain, sparse_negative_product}},
+    {"sparsevec_cosine_ops", "sparsevec", {"cosine_distance", kAny, kUnit, sparse_l2_squared}},
+    {"sparsevec_l1_ops", "sparsevec", {"l1_distance", kAny, kPlain, sparse_l1}},
+    {"bit_hamming_ops", "", {"hamming_distance", kBits, encode_bits, bits_hamming, VectorMetric::kHamming}},
+    {"bit_jaccard_ops", "", {"jaccard_distance", kBits, encode_bits, bits_jaccard}},
 };
 // clang-format on
 
@@ -82,7 +81,7 @@ void add_index_classes(std::vector<OperatorClass>& classes) {
     constexpr Oid kBitType = 1560;
     for (const std::string_view method : {"hnsw", "ivfflat"}) {
         for (const IndexClass& each : kIndexClasses) {
-            if (method == "ivfflat" && !each.has_ivfflat) continue;
+            if (method == "ivfflat" && each.distance.metric == VectorMetric::kOther) continue;
             OperatorClass& added = classes.emplace_back();
             added.name = each.name;
             added.type = each.type.empty() ? kBitType : kInvalidOid;
