@@ -47,6 +47,8 @@ kwUnreserved
     | K_ABSENT | K_CONDITIONAL | K_EMPTY | K_ERROR | K_FORMAT | K_JSON | K_KEEP
     | K_KEYS | K_NESTED | K_OMIT | K_PATH | K_QUOTES | K_SCALAR | K_STRING
     | K_UNCONDITIONAL
+    // AerolithDB's keyword for machine learning.
+    | K_MODEL
     // Other keywords of PostgreSQL 17 and 18.
     | K_ENFORCED | K_PERIOD | K_SOURCE | K_TARGET | K_VIRTUAL
     // AerolithDB's keywords for jobs.

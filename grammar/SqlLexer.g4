@@ -270,6 +270,7 @@ K_METHOD : 'method' ;
 K_MINUTE : 'minute' ;
 K_MINVALUE : 'minvalue' ;
 K_MODE : 'mode' ;
+K_MODEL : 'model' ;
 K_MONTH : 'month' ;
 K_MOVE : 'move' ;
 K_NAME : 'name' ;

@@ -5,7 +5,7 @@ parser grammar SqlParser;
 options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, SqlXml, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
-       Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, ResourceGroup, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
+       Sequence, Routine, Model, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, ResourceGroup, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
        Prepare, Cursor, Notify, Call, Foreign, Tablespace, Publication, Subscription, OperatorClass, Conversion,
        TextSearch, Backup, Job, Collation, Statistics, Unsupported;
 
@@ -68,7 +68,7 @@ createStatement
                | createConversion | createAccessMethod | createLanguage | createSubscription | createChangefeed
                | createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
-               | createExtension | createAggregate | createOperator | createCast | createEventTrigger
+               | createExtension | createModel | createAggregate | createOperator | createCast | createEventTrigger
                | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch
                | createStatistics | createCollation | createTransform | createResourceGroup )
     ;

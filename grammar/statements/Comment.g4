@@ -10,7 +10,7 @@ commentTarget
     | (K_TYPE | K_DOMAIN) typeName
     | K_CONSTRAINT word K_ON K_DOMAIN? name
     | (K_TRIGGER | K_POLICY | K_RULE) word K_ON name
-    | (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_AGGREGATE) functionReference
+    | (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_AGGREGATE | K_MODEL) functionReference
     | K_OPERATOR operatorReference
     | K_OPERATOR (K_CLASS | K_FAMILY) name K_USING word
     | K_LARGE K_OBJECT signedNumber

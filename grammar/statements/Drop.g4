@@ -9,8 +9,8 @@ dropObjects
     ;
 dropOnRelation : (K_TRIGGER | K_POLICY | K_RULE) ifExists? word K_ON name dropBehavior? ;
 dropFunctions
-    : (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_AGGREGATE) ifExists? functionReference (COMMA functionReference)*
-      dropBehavior?
+    : (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_AGGREGATE | K_MODEL) ifExists?
+      functionReference (COMMA functionReference)* dropBehavior?
     ;
 functionReference : functionName functionParameters? ;
 functionParameters : LP (STAR | functionParameterList? (K_ORDER K_BY functionParameterList)?) RP ;

@@ -18,7 +18,7 @@ grantTarget
     : K_TABLE? nameList
     | ( K_SEQUENCE | K_DATABASE | K_SCHEMA | K_DOMAIN | K_TYPE | K_LANGUAGE | K_TABLESPACE | K_PARAMETER
       | K_FOREIGN (K_SERVER | K_DATA K_WRAPPER) ) nameList
-    | (K_FUNCTION | K_PROCEDURE | K_ROUTINE) functionReference (COMMA functionReference)*
+    | (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_MODEL) functionReference (COMMA functionReference)*
     | K_LARGE K_OBJECT signedNumber (COMMA signedNumber)*
     | K_ALL (K_TABLES | K_SEQUENCES | K_FUNCTIONS | K_PROCEDURES | K_ROUTINES) K_IN K_SCHEMA nameList
     ;

@@ -36,7 +36,7 @@ routineBody : K_RETURN expr | K_BEGIN K_ATOMIC SEMI* (atomicStatement SEMI+)* K_
 atomicStatement : queryStatement | K_RETURN expr ;
 
 alterRoutine
-    : (K_FUNCTION | K_PROCEDURE | K_ROUTINE) functionReference
+    : (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_MODEL) functionReference
       ( K_RENAME K_TO word | K_OWNER K_TO roleSpec | K_SET K_SCHEMA word | dependsOnExtension
       | routineOption+ K_RESTRICT? )
     ;

@@ -1,5 +1,7 @@
 #include "catalog/languages.h"
 
+#include "catalog/authority.h"
+
 namespace aerolith {
 namespace {
 
@@ -35,6 +37,14 @@ const Language& language_of(const FunctionDescriptor& function) {
             -> Result<std::shared_ptr<plpgsql::Program>> { return missing_language(routine); }};
     const Language* found = find_language(function.language);
     return found ? *found : kMissing;
+}
+
+std::string_view shown_body(const FunctionDescriptor& function, Oid role,
+                            const AccessChecker& authority) {
+    if (!language_of(function).has_private_bodies || authority.owns(role, function.owner) ||
+        authority.acts_as(role, kReadAllDataRole))
+        return function.body;
+    return "<insufficient privilege>";
 }
 
 Oid language_oid(std::string_view name, const Catalog& catalog) {

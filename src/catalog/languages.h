@@ -5,12 +5,16 @@
 
 namespace aerolith {
 
+class AccessChecker;
 class FunctionSql;
+class RoutineBody;
 namespace plpgsql {
 struct Program;
 }
 
 inline constexpr Oid kInternalLanguage = 12;
+/// The language of the functions that statements can name with the keyword MODEL.
+inline constexpr std::string_view kModelLanguage = "model";
 
 /// A language of routines that is compiled into the server; see docs/internals/adding-a-language.md.
 struct Language {
@@ -18,6 +22,7 @@ struct Language {
         kLinked,      ///< a body names code of the server
         kSql,         ///< a body is a list of statements, which the planner may inline
         kProcedural,  ///< a body has variables and returns explicitly; the language also runs DO blocks
+        kSelfContained,  ///< a body needs no session, and is loaded as a RoutineBody
     };
 
     Oid oid = kInvalidOid;
@@ -35,6 +40,11 @@ struct Language {
     Result<std::shared_ptr<plpgsql::Program>> (*compile)(const FunctionDescriptor& function,
                                                          std::vector<Oid> types, FunctionSql& sql,
                                                          bool checks) = nullptr;
+    /// Replaces `compile` for the calls of a self-contained routine. Thread-safe.
+    Result<std::shared_ptr<const RoutineBody>> (*load)(const FunctionDescriptor& function) =
+        nullptr;
+    /// True for a self-contained language whose bodies are derived from stored data; see shown_body().
+    bool has_private_bodies = false;
     /// The functions that pg_language shows.
     Oid handler = kInvalidOid, inline_handler = kInvalidOid, validator = kInvalidOid;
 };
@@ -46,6 +56,10 @@ const Language* find_language(std::string_view name);
 const Language* find_language(Oid oid);
 /// Returns the language of a routine. If this server lacks it, the result has no OID and fails with 42704.
 const Language& language_of(const FunctionDescriptor& function);
+/// Returns the body of a routine as `role` may see it. A private body is replaced by a remark, unless the role has the
+/// privileges of the owner or of pg_read_all_data.
+std::string_view shown_body(const FunctionDescriptor& function, Oid role,
+                            const AccessChecker& authority);
 
 /// Returns the OID of a built-in or user-defined language, or kInvalidOid if it does not exist.
 Oid language_oid(std::string_view name, const Catalog& catalog);

@@ -1,7 +1,9 @@
 #include "catalog/routine.h"
 
 #include "catalog/internal_aggregates.h"
+#include "catalog/languages.h"
 #include "catalog/native_code.h"
+#include "common/memory_samples.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -30,6 +32,11 @@ Signature signature_of(const FunctionDescriptor& function) {
     return signature;
 }
 
+Status call_loaded_body(const Routine& routine, EvalContext& context,
+                        std::span<const Vector> arguments, std::size_t count, Vector& out) {
+    return TRY(routine.loaded_body())->evaluate(context, arguments, count, out);
+}
+
 }  // namespace
 
 Routine::Routine(FunctionDescriptor made)
@@ -50,6 +57,8 @@ void Routine::describe() {
     spec.volatility = static_cast<Volatility>(descriptor.volatility);
     spec.nulls = descriptor.strict ? Nulls::kReturnNull : Nulls::kCalled;
     scalar = {&spec, signature_of(descriptor), this};
+    if (language_of(descriptor).kind == Language::Kind::kSelfContained)
+        scalar.call_body = call_loaded_body;
     for (const FunctionParameter& output : outputs_) columns.emplace_back(output.name, output.type);
     if (columns.size() == 1 && descriptor.kind != 'p') columns.clear();
     set_spec.oid = descriptor.oid;
@@ -83,9 +92,28 @@ const Routine& Routine::with_collation(const Collation& of_arguments) const {
     return *copy;
 }
 
+bool Routine::is_parallel_safe() const {
+    return is_self_contained() || (native && native->is_parallel_safe());
+}
+
+Result<const RoutineBody*> Routine::loaded_body() const {
+    {
+        const std::lock_guard lock(mutex_);
+        if (loaded_body_) return loaded_body_.get();
+    }
+    // Loading can be paused or cancelled, so it holds no lock.
+    CacheFill fill;
+    std::shared_ptr<const RoutineBody> loaded = TRY(language_of(descriptor).load(descriptor));
+    fill.give_to_node();
+    const std::lock_guard lock(mutex_);
+    if (!loaded_body_) loaded_body_ = std::move(loaded);
+    return loaded_body_.get();
+}
+
 bool is_session_routine(const ScalarFunction& function) {
     const Routine* routine = function.routine;
-    return routine && !(routine->native && routine->native->is_pure());
+    return routine && !routine->is_self_contained() &&
+           !(routine->native && routine->native->is_pure());
 }
 
 }  // namespace aerolith

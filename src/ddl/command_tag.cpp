@@ -26,6 +26,7 @@ constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
 #define AEROLITH_HANDLER(kind, function, tag) {ast::StatementKind::k##kind, tag},
 #include "ddl/handlers.def"
 #undef AEROLITH_HANDLER
+    {ast::StatementKind::kCreateModel, "CREATE MODEL"},
     {ast::StatementKind::kReindex, "REINDEX"},
     {ast::StatementKind::kCreateSubscription, "CREATE SUBSCRIPTION"},
     {ast::StatementKind::kAlterSubscription, "ALTER SUBSCRIPTION"},

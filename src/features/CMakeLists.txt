@@ -21,6 +21,10 @@ aerolith_library(features DEPENDS aerolith_session
 if(kernels)
   aerolith_multiversioned(${kernels})
 endif()
+# Only the headers: CREATE MODEL loads these libraries.
+aerolith_package(liblinear HEADER linear.h)
+aerolith_package(xgboost HEADER xgboost/c_api.h)
+target_link_libraries(aerolith_features PRIVATE pkg_liblinear pkg_xgboost ${CMAKE_DL_LIBS})
 # For dblink and postgres_fdw, for the subcommands that query a running node, and for tests.
 aerolith_package(pq HEADER libpq-fe.h SUFFIXES postgresql LIBRARIES pq)
 target_link_libraries(aerolith_features PRIVATE postgresql_facts pkg_pq)

@@ -22,6 +22,8 @@ class OneCall final : public SetSource {
 
 Status call_function(const ScalarFunction& function, EvalContext& context,
                      std::span<const Vector> arguments, std::size_t count, Vector& out) {
+    if (function.call_body)
+        return function.call_body(*function.routine, context, arguments, count, out);
     if (!function.spec->kernel)
         return context.call_routine(*function.routine, arguments, count, out);
     if (function.spec->volatility == Volatility::kVolatile)

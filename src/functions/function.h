@@ -65,8 +65,13 @@ struct Routine;  // catalog/routine.h
 struct ScalarFunction {
     const FunctionSpec* spec;
     Signature signature;
-    /// Set only for a user-defined function. Without a kernel, it is called through EvalContext::call_routine().
+    /// Set only for a user-defined function. Without a kernel, it is called through `call_body`, if that is set, and
+    /// otherwise through EvalContext::call_routine().
     const Routine* routine = nullptr;
+    /// Like a ScalarKernel, for a self-contained routine.
+    Status (*call_body)(const Routine& routine, EvalContext& context,
+                        std::span<const Vector> arguments, std::size_t count,
+                        Vector& out) = nullptr;
 };
 
 /// A binary or prefix operator and the function that implements it. `left` is kInvalidOid for a prefix operator.

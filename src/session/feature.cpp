@@ -18,6 +18,7 @@ void install_feature(Feature feature) {
     std::ranges::copy(feature.extensions, std::back_inserter(added_extensions()));
     std::ranges::copy(feature.index_methods, std::back_inserter(index_methods()));
     std::ranges::copy(feature.languages, std::back_inserter(installed_languages()));
+    std::ranges::copy(feature.call_macros, std::back_inserter(call_macros()));
     std::ranges::copy(feature.file_formats, std::back_inserter(file_formats()));
     std::ranges::copy(feature.from_items, std::back_inserter(from_items()));
     feature_list().push_back(std::move(feature));

@@ -3,6 +3,7 @@
 #include "catalog/index_methods.h"
 #include "catalog/languages.h"
 #include "functions/function.h"
+#include "planner/call_macro.h"
 #include "planner/from_item.h"
 #include "session/backend/components.h"
 #include "session/instance.h"
@@ -56,6 +57,7 @@ struct Feature {
     std::vector<BuiltInExtension (*)()> extensions = {};
     std::vector<IndexMethod> index_methods = {};
     std::vector<Language> languages = {};
+    std::vector<CallMacro> call_macros = {};
     std::vector<const FileFormat*> file_formats = {};
     std::vector<FromItem> from_items = {};
     std::vector<FeatureStatement> statements = {};

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "catalog/catalog.h"
+#include "catalog/languages.h"
 #include "catalog/system_row_types.h"
 #include "catalog/virtual_table.h"
 #include "common/name_list.h"
@@ -34,11 +35,20 @@ std::string session_version(SystemViewContext& context) {
                        format.quotes_all_names, format.time_zone_name);
 }
 
+/// The rows of pg_proc depend on the role only if a routine has a private body.
+std::string routines_version(SystemViewContext& context) {
+    CatalogView& session = context.session;
+    for (const auto& [oid, routine] : session.catalog().routines())
+        if (routine->is_self_contained() && language_of(routine->descriptor).has_private_bodies)
+            return fmt::format("{} {}", catalog_version(context), session.current_role());
+    return catalog_version(context);
+}
+
 constexpr std::string_view kCatalogOnlyTables[] = {
     "pg_aggregate", "pg_attrdef",  "pg_attribute", "pg_cast",     "pg_class",
     "pg_depend",    "pg_enum",     "pg_index",     "pg_inherits", "pg_namespace",
     "pg_opclass",   "pg_operator", "pg_opfamily",  "pg_policy",   "pg_partitioned_table",
-    "pg_proc",      "pg_sequence", "pg_trigger",   "pg_collation"};
+    "pg_sequence",  "pg_trigger",  "pg_collation"};
 
 constexpr std::string_view kSessionTables[] = {"pg_constraint", "pg_rewrite", "pg_type"};
 
@@ -47,7 +57,9 @@ constexpr std::string_view kSessionTables[] = {"pg_constraint", "pg_rewrite", "p
 /// search path, announced version and formatting settings.
 void attach_row_version(VirtualTable& table) {
     const bool is_catalog = table.schema == "pg_catalog";
-    if (is_catalog && std::ranges::count(kCatalogOnlyTables, table.name) > 0)
+    if (is_catalog && table.name == "pg_proc")
+        table.version = routines_version;
+    else if (is_catalog && std::ranges::count(kCatalogOnlyTables, table.name) > 0)
         table.version = catalog_version;
     else if (is_catalog ? std::ranges::count(kSessionTables, table.name) > 0
                         : table.schema == "information_schema")

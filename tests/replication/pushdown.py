@@ -89,6 +89,18 @@ def test_the_gateway_applies_the_conditions_that_need_the_session(cluster, membe
           [(sum(id % 7 not in (2, 5) for id in range(1, 20001)),)])
 
 
+def test_a_model_predicts_where_the_rows_are(cluster, member, outsider):
+    sales = outsider.database("sales")
+    query = "SELECT count(*) FROM sale s WHERE predict('cheap', s.*) AND predict_probability('cheap', true, s.*) > 0.5"
+    for below in 500, 100:
+        sales.sql(f"""CREATE OR REPLACE MODEL cheap OPTIONS (model_type = 'boosted_tree_classifier', max_iterations = 2,
+                      data_split_method = 'no_split') AS SELECT price, price < {below} AS label FROM sale WHERE id % 100 = 0""")
+        equal(sales.value(query), 20 * below)
+    plan = str(sales.sql(f"EXPLAIN ANALYZE {query}"))
+    rows = [int(each) for each in re.findall(r"Node \d: parts=[1-9]\d* rows=(\d+)", plan)]
+    assert rows and sum(rows) < 50, plan
+
+
 def test_the_input_of_a_join_runs_once(cluster, member, outsider):
     join = "SELECT count(*) FROM sale JOIN (SELECT nextval('tickets') k FROM generate_series(1, 3) OFFSET 0) s ON shop = k"
     # The new sequence keeps the other nodes from running the plan.

@@ -509,9 +509,7 @@ Result<std::string> execute_alter_routine(const ast::AlterRoutineStatement& stat
     if (changed.strict != routine->descriptor.strict ||
         changed.settings != routine->descriptor.settings)
         TRY(rebuild_indexes_that_call(changed.oid, context));
-    return std::string(statement.object_type == ast::ObjectType::kProcedure ? "ALTER PROCEDURE"
-                       : statement.object_type == ast::ObjectType::kRoutine ? "ALTER ROUTINE"
-                                                                            : "ALTER FUNCTION");
+    return alter_tag(statement.object_type);
 }
 
 }  // namespace aerolith

@@ -1,3 +1,4 @@
+#include "catalog/languages.h"
 #include "ddl/objects/base_type.h"
 #include "ddl/objects/built_in_objects.h"
 #include "ddl/objects/definitions.h"
@@ -6,7 +7,7 @@
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
 
-// Lookup of the functions, procedures and aggregates that DDL statements name.
+// Lookup of the functions, procedures, aggregates and models that DDL statements name.
 namespace aerolith {
 namespace {
 
@@ -33,6 +34,7 @@ FoundObject find_routine_object(const ObjectLookup& lookup) {
                                 : kind.type == ast::ObjectType::kFunction ? 'p'
                                                                           : 0;
         if (!reference.arguments_given && function.kind == wrong_kind) continue;
+        if (kind.type == ast::ObjectType::kModel && function.language != kModelLanguage) continue;
         std::vector<Oid> all;
         all.reserve(function.parameters.size());
         for (const FunctionParameter& parameter : function.parameters)
@@ -126,7 +128,8 @@ std::vector<ObjectKind> kinds_of(std::type_identity<FunctionDescriptor>) {
     return {kind(ast::ObjectType::kFunction, "FUNCTION", "function"),
             kind(ast::ObjectType::kProcedure, "PROCEDURE", "procedure"),
             kind(ast::ObjectType::kRoutine, "ROUTINE", "routine"),
-            kind(ast::ObjectType::kAggregate, "AGGREGATE", "aggregate")};
+            kind(ast::ObjectType::kAggregate, "AGGREGATE", "aggregate"),
+            {ast::ObjectType::kModel, "MODEL", "model", find_routine_object}};
 }
 
 }  // namespace aerolith

@@ -166,13 +166,13 @@ Status FragmentRun::decode(CancelToken& cancel) {
     TRY(cancel.check());
     catalog_ = TRY(host_.catalog(request_.database));
     parameters_ = TRY(decode_values(request_.parameters));
-    plan_ =
-        TRY(decode_plan(request_.plan, [&](Oid oid, std::uint64_t digest) -> Result<RelationPtr> {
-            RelationPtr relation = catalog_->relation(oid);
-            if (relation && relation_digest(*relation) == digest) return relation;
-            return Error(SqlState::kProtocolViolation,
-                         "cannot run plan fragment: a table definition differs between nodes");
-        }));
+    const auto find_table = [&](Oid oid, std::uint64_t digest) -> Result<RelationPtr> {
+        RelationPtr relation = catalog_->relation(oid);
+        if (relation && relation_digest(*relation) == digest) return relation;
+        return Error(SqlState::kProtocolViolation,
+                     "cannot run plan fragment: a table definition differs between nodes");
+    };
+    plan_ = TRY(decode_plan(request_.plan, find_table, catalog_.get()));
     if (encode_plan(*plan_) != request_.plan) return invalid_fragment();
     request_.plan.clear();
     if (plan_->kind == PlanKind::kSort && request_.row_bound < INT64_MAX) {

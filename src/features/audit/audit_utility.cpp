@@ -74,7 +74,7 @@ std::optional<AuditClass> utility_audit_class(const ast::Statement& statement) {
     if (is(kVacuum, kCheckpoint, kLock, kAdministration, kJob)) return AuditClass::kMisc;
     if (find_utility(statement.kind) ||
         is(kAlterSystem, kCreateDatabase, kUndrop, kCreateSubscription, kAlterSubscription,
-           kDropSubscription, kCreateChangefeed))
+           kDropSubscription, kCreateChangefeed, kCreateModel))
         return AuditClass::kDdl;
     return AuditClass::kMisc;
 }

@@ -71,6 +71,7 @@ constexpr std::pair<Oid, const char*> kMethodSummaries[] = {
 constexpr NamedSummary kLanguageSummaries[] = {
     {"c", "Functions of the built-in extensions."},
     {"internal", "Functions that are compiled into the server."},
+    {"model", "Functions that are trained by CREATE MODEL."},
     {"sql", "Routines that consist of SQL statements."},
 };
 

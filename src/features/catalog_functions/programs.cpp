@@ -2,6 +2,7 @@
 #include "catalog/internal_aggregates.h"
 #include "catalog/languages.h"
 #include "catalog/library_symbols.h"
+#include "ddl/access/authorize.h"
 #include "features/catalog_functions/built_in_objects.h"
 #include "features/support/definitions.h"
 #include "functions/text/text_functions.h"
@@ -150,9 +151,9 @@ Result<Value> get_function_definition(CatalogView& session, const std::vector<Va
     if (const LibrarySymbol* linked = library_symbol_of(function))
         return Value::text(fmt::format("{}AS '{}', $function${}$function$\n", text, linked->library,
                                        linked->symbol));
-    return Value::text(
-        text + "AS " +
-        dollar_quoted(function.body, function.kind == 'p' ? "procedure" : "function") + "\n");
+    const std::string body(shown_body(function, session.current_role(), authority_of(session)));
+    return Value::text(text + "AS " +
+                       dollar_quoted(body, function.kind == 'p' ? "procedure" : "function") + "\n");
 }
 
 template <bool defaults>

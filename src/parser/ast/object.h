@@ -25,6 +25,7 @@ enum class ObjectType : std::uint8_t {
     kLanguage,
     kLargeObject,
     kMaterializedView,
+    kModel,
     kOperator,
     kOperatorClass,
     kOperatorFamily,

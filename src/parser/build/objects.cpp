@@ -34,6 +34,7 @@ constexpr std::pair<std::uint32_t, ObjectType> kOneWordTypes[] = {
     {sql::K_FUNCTION, ObjectType::kFunction},
     {sql::K_INDEX, ObjectType::kIndex},
     {sql::K_LANGUAGE, ObjectType::kLanguage},
+    {sql::K_MODEL, ObjectType::kModel},
     {sql::K_PARAMETER, ObjectType::kParameter},
     {sql::K_POLICY, ObjectType::kPolicy},
     {sql::K_PROCEDURE, ObjectType::kProcedure},
@@ -65,6 +66,7 @@ ast::ObjectReference object_reference(BuildContext& b, Cursor& c, ObjectType typ
         case ObjectType::kProcedure:
         case ObjectType::kRoutine:
         case ObjectType::kAggregate:
+        case ObjectType::kModel:
             return function_reference(b, c.enter());
         case ObjectType::kOperator:
         case ObjectType::kCast:

@@ -7,6 +7,17 @@ namespace aerolith::build {
 
 namespace {
 
+/// Reads the words that follow an opening parenthesis or bracket.
+void option_words(BuildContext& b, Cursor c, ast::Option& option) {
+    option.type = ast::Option::Type::kName;
+    std::vector<ast::Identifier> words;
+    do {
+        const int location = b.place(c.token());
+        words.push_back({string_or_ident(b, c), location});
+    } while (c.accept(sql::COMMA));
+    option.names = b.list(words);
+}
+
 void option_value(BuildContext& b, Cursor c, ast::Option& option) {
     using Type = ast::Option::Type;
     if (c.is_rule(sql::RuleSignedNumber)) {
@@ -17,13 +28,7 @@ void option_value(BuildContext& b, Cursor c, ast::Option& option) {
     } else if (c.is(sql::STAR)) {
         option.type = Type::kStar;
     } else if (c.accept(sql::LP)) {
-        option.type = Type::kName;
-        std::vector<ast::Identifier> words;
-        do {
-            const int location = b.place(c.token());
-            words.push_back({string_or_ident(b, c), location});
-        } while (c.accept(sql::COMMA));
-        option.names = b.list(words);
+        option_words(b, c, option);
     } else {
         option.type = Type::kString;
         option.text = setting_name(b, c);
@@ -36,7 +41,9 @@ ast::Option option_item(BuildContext& b, Cursor c, bool needs_equals = false) {
     option.name = ident(b, c);
     if (c.accept(sql::DOT)) option.name_space = std::exchange(option.name, ident(b, c));
     bool has_equals = c.accept(sql::EQ);
-    if (!c.done()) {
+    if (c.accept(sql::LB)) {  // only in a modelOption
+        option_words(b, c, option);
+    } else if (!c.done()) {
         if (needs_equals && !has_equals) b.syntax_error(c.token());
         option_value(b, c.enter(), option);
     } else if (has_equals) {

@@ -50,8 +50,9 @@ class PlanWriter : public BasicFieldWriter<PlanWriter> {
 /// finish() returns an error and the values read must not be used.
 class PlanReader : public BasicFieldReader<PlanReader> {
   public:
-    PlanReader(std::string_view bytes, const FindRelation& relations)
-        : BasicFieldReader(bytes), relations_(relations) {}
+    PlanReader(std::string_view bytes, const FindRelation& relations,
+               const Catalog* catalog = nullptr)
+        : BasicFieldReader(bytes), relations_(relations), catalog_(catalog) {}
 
     /// Fails with the error of a table lookup, or with 08P01 if the input is malformed or unread bytes remain.
     Status finish() {
@@ -91,8 +92,10 @@ class PlanReader : public BasicFieldReader<PlanReader> {
     void read(const ScalarFunction*& function);
     void read(const AggregateFunction*& function);
     void read(const OperatorSpec*& op);
+    const ScalarFunction* read_self_contained(Oid oid);
 
     const FindRelation& relations_;
+    const Catalog* const catalog_;
     const std::vector<Type>* input_ = nullptr;
     std::optional<Error> lookup_error_;
     int depth_ = 0;

@@ -1,3 +1,4 @@
+#include "catalog/catalog.h"
 #include "catalog/native_code.h"
 #include "catalog/routine.h"
 #include "functions/registry.h"
@@ -45,6 +46,7 @@ bool is_sound(const Expr& expr) {
     switch (expr.kind) {
         case ExprKind::kFunction: {
             const ScalarFunction& function = *expr.call().function;
+            if (function.call_body) return true;  // RoutineBody::evaluate() checks its vectors
             return arguments_fit(expr, function.signature) &&
                    fits(expr.type.oid, function.signature.result);
         }
@@ -81,6 +83,11 @@ bool is_sound(const Expr& expr) {
         default:
             return true;
     }
+}
+
+/// Returns a hash of the attributes that determine the results of a self-contained routine and can be changed.
+std::uint64_t routine_digest(const FunctionDescriptor& function) {
+    return std::hash<std::string>()(function.body) + function.strict;
 }
 
 /// Writes or reads the kind-specific payload of `expr`. When reading, also creates the payload.
@@ -217,8 +224,21 @@ void PlanReader::read(Value& value) {
 
 void PlanWriter::write(const ScalarFunction* function) {
     write(function->spec->oid);
-    if (const Routine* routine = function->routine)
-        write(routine->native ? routine->native->declaration : std::string());
+    const Routine* routine = function->routine;
+    if (!routine) return;
+    write(routine->native ? routine->native->declaration : std::string());
+    if (routine->is_self_contained()) write(routine_digest(routine->descriptor));
+}
+
+const ScalarFunction* PlanReader::read_self_contained(Oid oid) {
+    std::uint64_t digest = 0;
+    read(digest);
+    const RoutinePtr routine = catalog_ ? catalog_->routines().find(oid) : nullptr;
+    if (routine && routine->is_self_contained() && routine_digest(routine->descriptor) == digest)
+        return &routine->scalar;
+    lookup_error_ = Error(SqlState::kProtocolViolation,
+                          "cannot run plan fragment: a function definition differs between nodes");
+    return nullptr;
 }
 
 void PlanReader::read(const ScalarFunction*& function) {
@@ -228,7 +248,8 @@ void PlanReader::read(const ScalarFunction*& function) {
     if (oid >= kFirstUserOid) {
         std::string declaration;
         read(declaration);
-        function = find_pure_native_function(declaration);
+        function =
+            declaration.empty() ? read_self_contained(oid) : find_pure_native_function(declaration);
     }
     if (!function) fail();
 }

@@ -9,11 +9,13 @@
 
 namespace aerolith {
 
+class Catalog;
+
 // A fragment is the part of a plan below an exchange that also runs on other nodes: a pipeline over one scan,
 // optionally with an aggregation or a sort on top. Each side of a partitioned join is a separate fragment.
 // Wire format: version(u8), then each plan node and expression as kind(u8), types, children and kind-specific fields.
-// Functions, operators and types are sent as OIDs, and tables as an OID and a digest of their descriptor. A scan's
-// range is not included, because the executing node receives its key ranges separately.
+// Functions, operators and types are sent as OIDs, and tables and self-contained routines as an OID and a digest. A
+// scan's range is not included, because the executing node receives its key ranges separately.
 
 inline constexpr std::uint8_t kPlanVersion = 5;
 
@@ -30,8 +32,10 @@ bool can_encode_plan(const PhysicalNode& root);
 std::string encode_plan(const PhysicalNode& root, const RuntimeConstants& constants = {},
                         std::set<std::uint32_t>* parameters = nullptr);
 /// Deserializes and validates a fragment. Safe on arbitrary input: a returned plan can be executed. Fails with 08P01
-/// for malformed bytes, 0A000 for another format version, or the error of `relations`.
-Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations);
+/// for malformed bytes, 0A000 for another format version, or the error of `relations`. The plan can call the
+/// self-contained routines of `catalog`, which must outlive it.
+Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations,
+                                const Catalog* catalog = nullptr);
 
 /// The estimated total size of the right sides of joins, whose rows are sent to other nodes along with a plan fragment.
 struct ShippedSize {

@@ -353,8 +353,9 @@ std::string encode_plan(const PhysicalNode& root, const RuntimeConstants& consta
     return writer.take();
 }
 
-Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations) {
-    PlanReader reader(bytes, relations);
+Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations,
+                                const Catalog* catalog) {
+    PlanReader reader(bytes, relations, catalog);
     std::uint8_t version = 0;
     reader(version);
     if (!reader.failed() && version != kPlanVersion)

@@ -1,6 +1,5 @@
 #include "planner/physical/parallel_safety.h"
 
-#include "catalog/native_code.h"
 #include "catalog/routine.h"
 #include "functions/misc/sample.h"
 #include "planner/logical/operator_order.h"
@@ -53,7 +52,7 @@ bool node_runs_anywhere(const Expr& node) {
     switch (node.kind) {
         case ExprKind::kFunction: {
             const Routine* routine = node.call().function->routine;
-            if ((routine && !(routine->native && routine->native->is_parallel_safe())) ||
+            if ((routine && !routine->is_parallel_safe()) ||
                 std::ranges::any_of(node.children, may_be_own_text_search))
                 return false;  // needs the session
             const FunctionSpec& spec = *node.call().function->spec;

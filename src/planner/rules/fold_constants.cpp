@@ -48,7 +48,7 @@ void fold_call(ExprPtr& expr, EvalContext& eval) {
     for (const ExprPtr& child : expr->children)
         arguments.push_back(Vector::constant(child->value()));
     Vector out(type);
-    if (!spec.kernel(eval, arguments, 1, out).ok()) return;
+    if (!call_function(*expr->call().function, eval, arguments, 1, out).ok()) return;
     Value value = out.value(0);
     value.set_type(type);
     expr = make_constant(std::move(value), expr->location);

@@ -263,13 +263,11 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
     constexpr unsigned kCallsBetween = 16;  // calls between time slice checks
     TRY(calls_++ % kCallsBetween == 0 ? session_.eval().check_interrupts()
                                       : session_.cancel_token().check());
-    if (routine.spec.kernel) {
+    if (routine.spec.kernel || routine.is_self_contained()) {
         std::vector<Vector> constants;
         for (const Value& argument : arguments) constants.push_back(Vector::constant(argument));
         Vector out(result, 1);
-        if (routine.spec.volatility == Volatility::kVolatile)
-            TRY(session_.eval().before_volatile_call(routine.descriptor.name));
-        TRY(routine.spec.kernel(session_.eval(), constants, 1, out));
+        TRY(call_function(routine.scalar, session_.eval(), constants, 1, out));
         return out.value(0);
     }
     const ProgramPtr program = TRY(program_of(routine, arguments));
@@ -341,7 +339,7 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
     const std::unique_ptr<ExecContext> context = sql_.expression_context();
     auto rows = std::make_unique<ReturnedRows>(std::move(fields), context->temp,
                                                context->settings.work_mem_bytes);
-    if (routine.spec.kernel) {
+    if (routine.spec.kernel || routine.is_self_contained()) {
         TRY(add_one(TRY(call_one(routine, arguments, {result})), *rows));
         TRY(rows->spool.finish());
         return std::unique_ptr<SetSource>(std::move(rows));

@@ -363,10 +363,7 @@ void StatementRun::route_late(ArrivalPlanner planner) {
 
 void StatementRun::allow_workers() {
     // A routine may write, and no other thread may read the transaction's data while it does.
-    const auto is_safe = [](const RoutinePtr& routine) {
-        return routine->native && routine->native->is_parallel_safe();
-    };
-    if (std::ranges::all_of(prepared_->routines, is_safe) &&
+    if (std::ranges::all_of(prepared_->routines, &Routine::is_parallel_safe) &&
         (session_.settings().hot().parallel || session_.storage().cluster()))
         context_->node.workers = session_.parts().workers.get();
 }

@@ -4,6 +4,7 @@
 #include "catalog/native_code.h"
 #include "catalog/object_parts.h"
 #include "catalog/tree_owners.h"
+#include "ddl/access/authorize.h"
 #include "functions/registry.h"
 #include "functions/type_functions.h"
 #include "session/names.h"
@@ -100,7 +101,7 @@ Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routin
     else if (const LibrarySymbol* linked = library_symbol_of(function))
         row.set("prosrc", linked->symbol).set("probin", linked->library);
     else
-        row.set("prosrc", function.body);
+        row.set("prosrc", shown_body(function, session.current_role(), authority_of(session)));
     if (!function.settings.empty()) row.set("proconfig", array_text(function.settings));
     if (function.acl) row.set("proacl", acl_array(session, *function.acl));
     return row.emit();

@@ -18,6 +18,7 @@
 #include "planner/bind/json/user_casts.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/embedded_expressions.h"
+#include "planner/call_macro.h"
 #include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -174,6 +175,11 @@ Status bind_native_call(BindContext& context, Expr& call) {
     return native && native->bind ? native->bind(context, call) : Status();
 }
 
+std::vector<CallMacro>& call_macros() {
+    static auto* const all = new std::vector<CallMacro>;
+    return *all;
+}
+
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall& call,
                                   std::span<const ExprPtr> arguments, std::string_view noun) {
     const ast::ObjectName& name = call.name;
@@ -214,6 +220,10 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
         if (ExprPtr stored = TRY(embedded->bind(context, call, scope))) return stored;
     }
     std::string_view name = call.name.base();
+    for (const CallMacro& macro : call_macros()) {
+        if (macro.name != name) continue;
+        if (ExprPtr bound = TRY(macro.bind(context, call, scope, place))) return bound;
+    }
     if (name == "merge_action" && call.arguments.empty() && !call.name.qualified() && !call.over &&
         !call.filter && !call.star) {
         if (ExprPtr action = TRY(bind_merge_action(context, scope, call.location))) return action;

@@ -200,8 +200,9 @@ void use_regex_ctype(std::span<ExprPtr> operands, const DerivedCollation& argume
 /// Returns the routine whose parameters have the collation of the arguments, or null if the called one is right.
 const Routine* collated_routine(const Routine* routine, const DerivedCollation& arguments) {
     // PostgreSQL derives the collations of a BEGIN ATOMIC body when the function is created.
-    if (!routine || routine->native || routine->descriptor.standard_body || !arguments.collation ||
-        arguments.conflict || arguments.strength < DerivedCollation::Strength::kImplicit)
+    if (!routine || routine->native || routine->is_self_contained() ||
+        routine->descriptor.standard_body || !arguments.collation || arguments.conflict ||
+        arguments.strength < DerivedCollation::Strength::kImplicit)
         return nullptr;
     return &routine->with_collation(*arguments.collation);
 }
