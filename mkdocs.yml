@@ -49,6 +49,7 @@ nav:
       - api/index.md
       - api/access.md
       - api/collections.md
+      - api/pipelines.md
       - api/doc-command.md
       - api/rest.md
       - api/graphql.md

@@ -10,7 +10,6 @@ import argparse
 import json
 import os
 import random
-import shutil
 import socket
 import statistics
 import struct
@@ -18,7 +17,7 @@ import time
 
 import document_model
 import mongodb
-from api import BINARY, PASSWORD, WORK, ApiNode, basic, run
+from api import BINARY, PASSWORD, ApiNode, basic, run
 
 CONNECTIONS = 8
 MATCHES = 10
@@ -133,16 +132,6 @@ class Mongo(Target):
         return reply
 
 
-def start_mongodb():
-    binary = os.environ.get("MONGOD")
-    if not binary and shutil.which("micromamba"):
-        run("micromamba", "create", "-qy", "--prefix", WORK / "conda", "--override-channels", "-c", "conda-forge",
-            "mongodb")
-        binary = WORK / "conda/bin/mongod"
-    print("MongoDB:", run(binary, "--version").splitlines()[0] if binary else "skipped; set MONGOD")
-    return binary and mongodb.MongoDb(binary)
-
-
 def check_model(server):
     generator = document_model.Generator(int(os.environ.get("AEROLITH_SEED", 1)))
     documents = generator.documents(100)
@@ -187,8 +176,8 @@ def compare(targets, operation, returned):
 
 print(run(BINARY, "version").strip())
 if options.check_model:
-    check_model(start_mongodb())
+    check_model(mongodb.start())
 else:
-    servers = load(start_mongodb())
+    servers = load(mongodb.start())
     for workload in [("get", 1), ("query", MATCHES), ("insert", 0)]:
         compare(servers, *workload)

@@ -1,10 +1,12 @@
-"""Starts a private MongoDB, and sends it commands. Implements only the BSON types that the benchmark needs."""
+"""Starts a private MongoDB, and sends it commands. Implements only the BSON types that the benchmarks need."""
 
 import contextlib
+import os
+import shutil
 import socket
 import struct
 
-from servers import Server
+from servers import WORK, Server, run
 
 FIXED_SIZE = {1: "<d", 8: "<?", 9: "<q", 16: "<i", 17: "<Q", 18: "<q"}
 
@@ -13,6 +15,8 @@ def encode(document):
     body = b""
     for key, value in document.items() if isinstance(document, dict) else enumerate(document):
         kind = {float: 1, str: 2, dict: 3, list: 4, bool: 8, type(None): 10, int: 16}[type(value)]
+        if kind == 16 and not -2 ** 31 <= value < 2 ** 31:
+            kind = 18
         body += bytes([kind]) + f"{key}\0".encode()
         if kind in FIXED_SIZE:
             body += struct.pack(FIXED_SIZE[kind], value)
@@ -41,7 +45,7 @@ def decode(data, at):
 
 def message(**command):
     """Returns an OP_MSG request."""
-    body = encode(command | {"$db": "bench"})
+    body = encode(command | {"$db": command.get("$db", "bench")})
     return struct.pack("<5ib", len(body) + 21, 1, 0, 2013, 0, 0) + body
 
 
@@ -64,8 +68,23 @@ class MongoDb(Server):
             return True
         return False
 
-    def run(self, **command):
+    def send(self, **command):
         self.socket.sendall(message(**command))
-        reply = decode(read_reply(self.socket.makefile("rb")), 17)
+        return decode(read_reply(self.socket.makefile("rb")), 17)
+
+    def run(self, **command):
+        """Like send(), for a command that must succeed."""
+        reply = self.send(**command)
         assert reply["ok"] and "writeErrors" not in reply, (command, reply)
         return reply
+
+
+def start():
+    """Returns the server of MONGOD or of conda-forge, or None if neither is available."""
+    binary = os.environ.get("MONGOD")
+    if not binary and shutil.which("micromamba"):
+        run("micromamba", "create", "-qy", "--prefix", WORK / "conda", "--override-channels", "-c", "conda-forge",
+            "mongodb")
+        binary = WORK / "conda/bin/mongod"
+    print("MongoDB:", run(binary, "--version").splitlines()[0] if binary else "skipped; set MONGOD")
+    return binary and MongoDb(binary)

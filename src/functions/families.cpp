@@ -97,6 +97,7 @@ Families all_families() {
         full_text_text_functions(),
         trigger_functions(),
         json_schema_functions(),
+        pipeline_functions(),
         document_functions(),
     };
 
@@ -106,7 +107,7 @@ Families all_families() {
         ordered_set_aggregates(), regression_aggregates(),
         bit_string_aggregates(),  range_aggregates(),
         xml_aggregates(),         hypothetical_set_aggregates(),
-        approximate_aggregates(),
+        approximate_aggregates(), pipeline_aggregates(),
     };
     families.sets = {
         json_set_functions(),

@@ -27,6 +27,8 @@ std::span<const SetFunctionSpec> full_text_set_functions();
 std::span<const FunctionSpec> trigger_functions();
 std::span<const FunctionSpec> json_schema_functions();
 std::span<const FunctionSpec> document_functions();
+std::span<const FunctionSpec> pipeline_functions();
+std::span<const AggregateSpec> pipeline_aggregates();
 std::span<const FunctionSpec> digest_functions();
 std::span<const FunctionSpec> encoding_functions();
 std::span<const FunctionSpec> conversion_functions();

@@ -2,7 +2,8 @@ aerolith_library(server DEPENDS aerolith_api aerolith_wire aerolith_sysviews aer
   PCH session
   COLD backup certificate cli cluster completion decrypt demo doc first local migrate program re server sql sta ver)
 aerolith_package(cli11 HEADER CLI/CLI.hpp)
-target_link_libraries(aerolith_server PRIVATE pkg_cli11 pkg_pq pkg_sodium)
+aerolith_package(bson HEADER bson/bson.h SUFFIXES libbson-1.0 LIBRARIES bson-1.0)
+target_link_libraries(aerolith_server PRIVATE pkg_bson pkg_cli11 pkg_pq pkg_sodium pkg_zlib)
 target_compile_definitions(aerolith_server PRIVATE AEROLITH_VERSION="${PROJECT_VERSION}")
 
 set(build_info ${CMAKE_CURRENT_BINARY_DIR}/generated/build_info.cpp)

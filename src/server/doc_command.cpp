@@ -56,6 +56,10 @@ class DocCommands {
 
     void add_stream_commands() {
         add_query(formatted("query", "Print the documents that match a filter", doc::run_query));
+        text(formatted("aggregate", "Print the result of an aggregation pipeline",
+                       doc::run_aggregate),
+             "pipeline", options_->json, R"(JSON array of stages, such as [{"$count": "n"}])")
+            ->required();
 
         CLI::App& watch = formatted("watch", "Print changes as they are committed", doc::run_watch);
         add_filter(watch);
@@ -69,7 +73,10 @@ class DocCommands {
                                    doc::run_import);
         text(
             load, "file", options_->file,
-            "File with one document per line, or with a JSON array; the default is standard input");
+            "File with one document per line, with a JSON array, or from mongodump; the default is "
+            "standard input");
+        load.add_flag("--bson", options_->bson,
+                      "Read a file from mongodump; the default for *.bson and *.bson.gz");
         load.add_flag("--create", options_->create, "Create the collection if it does not exist");
         load.add_flag("--replace", options_->replace, "Replace the documents whose _id exists");
         add_encryption(load);

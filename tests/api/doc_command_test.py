@@ -1,5 +1,7 @@
 """Tests `aerolith doc` and its client-side encryption."""
 
+import base64
+import gzip
 import json
 import os
 import subprocess
@@ -54,6 +56,33 @@ def test_import_and_export(node):
     equal(doc("query", "bulk", "--limit", 1200), documents[:1200])
     assert "#] 100%" in run("sh", "-c", '"$0" doc export bulk --progress >/dev/null', BINARY)
     assert "could not write" in run("sh", "-c", '"$0" doc export bulk >/dev/full', BINARY, status=1)
+
+
+def test_import_of_a_dump(node):
+    dump = base64.b64decode(  # written by mongodump
+        "fwAAAAdfaWQAASNFZ4mrze8BI0VnBG4AQAAAABAwAAEAAAASMQAAAAAAAAEAAAEyAAAAAAAAAABAEzMADwAAAAAAAAAAAAAA"
+        "AABEMAE0AAAAAAAAAPB/AAlhdABXjWvGdgEAAANvAA0AAAAKw6kACHQAAQAFYgACAAAAAAECAC8AAAAFX2lkABAAAAAEAAAA"
+        "AAAAAAAAAAAAAAAA/wdvZgABI0VniavN7wEjRWcA")
+    oid, uuid = "0123456789abcdef01234567", "00000000-0000-0000-0000-0000000000ff"
+    documents = [{"_id": uuid, "of": oid},
+                 {"_id": oid, "n": [1, 2 ** 40, 2.0, 1500, {"$numberDouble": "Infinity"}], "o": {"é": None, "t": True},
+                  "at": "2021-01-03T04:05:06.007Z", "b": {"$binary": {"base64": "AQI=", "subType": "00"}}}]
+    doc("create", "dumped")
+    for message, name, data in [("document 2: the file is truncated", "a.bson", dump[:-1]),
+                                ("document 1: it is corrupt", "a.bson", dump.replace(b"\x09at", b"\x77at")),
+                                ("unexpected end of file", "a.bson.gz", gzip.compress(dump)[:-9]),
+                                ("--archive", "a.bson", b"\x6d\xe2\x99\x81")]:
+        (WORK / name).write_bytes(data)
+        fails(message, "import", "dumped", WORK / name)
+    equal(doc("export", "dumped"), [])
+    for name, data, *options in [("a.bson", dump), ("a.bson.gz", gzip.compress(dump)), ("a", dump, "--bson")]:
+        (WORK / name).write_bytes(data)
+        equal(doc("import", "dumped", WORK / name, "--replace", *options), [{"imported": 2}])
+        equal(doc("export", "dumped"), documents)
+    pipeline = [{"$lookup": {"from": "dumped", "localField": "of", "foreignField": "_id", "as": "of"}},
+                {"$unwind": "$of"}, {"$project": {"year": {"$year": "$of.at"}}}]
+    equal(doc("aggregate", "dumped", json.dumps(pipeline)), [{"_id": uuid, "year": 2021}])
+    fails('"$out" is not supported', "aggregate", "dumped", '[{"$out": "x"}]')
 
 
 def test_import_of_an_array(node):

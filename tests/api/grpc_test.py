@@ -105,6 +105,9 @@ def test_import_and_export(node):
     equal(api.Import(iter([*messages, {"last": True}])).imported, 1000)
     exported = b"".join(each.data for each in api.Export(collection="bulk"))
     equal(sorted(map(json.loads, exported.splitlines()), key=lambda each: each["_id"]), documents)
+    result = api.Aggregate(collection="bulk", pipeline='[{"$skip": 1}, {"$count": "n"}]')
+    equal([json.loads(each.data) for each in result], [{"n": 999}])
+    fails("UNIMPLEMENTED", "0A000", list, api.Aggregate(collection="bulk", pipeline='[{"$out": "x"}]'))
     api.Drop(collection="bulk")
 
 

@@ -1,8 +1,8 @@
-// A filter or projection, and after a newline the document that it is applied to. Bytes from 128 on stand for fragments
-// of filters, and open brackets are closed, so that the fuzzer needs no seed files.
+// A filter, projection or expression, and after a newline the document that it is applied to. Bytes from 128 on stand for
+// fragments of filters, and open brackets are closed, so that the fuzzer needs no seed files.
 #include "functions/json/documents/filter.h"
-#include "functions/json/documents/projection.h"
 #include "functions/json/documents/value_order.h"
+#include "functions/json/pipelines/projection.h"
 #include "functions/test_context.h"
 #include "round_trip.h"
 
@@ -60,16 +60,22 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string second = expand(input.substr(end)).value_or(kUsual);
     const JsonbView query(*first), document(second);
     check_key_order(query, document);
-    if (const auto projection = DocumentProjection::parse(query); projection.ok()) {
-        std::string once, twice;
-        projection->apply(document, once);
-        projection->apply(JsonbView(once), twice);
-        require(once == twice);
-    }
-    const Result<DocumentFilter> filter = parse_document_filter(query);
-    if (!filter.ok()) return 0;
     const FormatSettings settings;
     TestContext context(settings);
+    pipelines::Evaluator evaluator(context);
+    evaluator.start(document, std::nullopt);
+    pipelines::Dependencies used;
+    using pipelines::Projection;
+    if (const auto projection = Projection::parse(query, Projection::Syntax::kQuery, used)) {
+        const JsonbView once = *projection->apply(document, evaluator).value();
+        require(once.bytes() == projection->apply(once, evaluator).value()->bytes());
+    }
+    if (const auto projection = Projection::parse(query, Projection::Syntax::kProject, used))
+        (void)projection->apply(document, evaluator);
+    if (const auto expression = pipelines::parse_expression(query, used))
+        (void)evaluator.evaluate(*expression);
+    const Result<DocumentFilter> filter = parse_document_filter(query);
+    if (!filter.ok()) return 0;
     (void)matches_document_filter(*filter, document, context);
     for (const DocumentFilter& child : filter->children)
         require(document_sort_key(document, child.path, false) <=

@@ -113,9 +113,28 @@ Status serve_query(Call& call) {
     return call.exchange.respond(200, response);
 }
 
+/// Returns the stages of a body that is {"pipeline": stages}, or only the array.
+Result<std::string> requested_pipeline(const Json& body) {
+    if (body.kind == JsonKind::kArray) return json_text(body);
+    const Arguments arguments = TRY(Arguments::of(body, "an aggregation", {"pipeline"}));
+    if (!arguments.find("pipeline")) return arguments.invalid("pipeline", "an array of stages");
+    return arguments.json("pipeline");
+}
+
+Status serve_aggregate(Call& call) {
+    const std::string pipeline = TRY(requested_pipeline(TRY(parse_request_json(call.body))));
+    TRY(call.exchange.respond(200, {}, "application/x-ndjson"));
+    return aggregate_documents(call.exchange.gateway(), call.session, call.name, pipeline,
+                               [&](std::string_view lines) { return call.exchange.write(lines); });
+}
+
 Status serve_explain(Call& call) {
+    const Json body = TRY(parse_request_json(call.body));
     const std::string plan =
-        TRY(explain_query(call.session, call.name, TRY(requested_query(call))));
+        find_member(body, "pipeline")
+            ? TRY(explain_pipeline(call.exchange.gateway(), call.session, call.name,
+                                   TRY(requested_pipeline(body))))
+            : TRY(explain_query(call.session, call.name, TRY(parse_query(body))));
     return call.exchange.respond(200, plan, "text/plain; charset=utf-8");
 }
 
@@ -151,6 +170,7 @@ constexpr Endpoint kEndpoints[] = {
     {"POST", 2, "documents", serve_write<Write::Kind::kInsert>, true},
     {"GET", 2, "documents", serve_query, true},
     {"POST", 2, "query", serve_query},
+    {"POST", 2, "aggregate", serve_aggregate},
     {"POST", 2, "explain", serve_explain},
     {"POST", 2, "batch", serve_batch},
     {"POST", 2, "import", serve_import, true},

@@ -108,4 +108,12 @@ Result<std::int64_t> import_documents(SqlSession& session, const CollectionName&
 Status export_documents(SqlSession& session, const CollectionName& name, const Query& query,
                         const ByteSink& sink);
 
+/// Runs an aggregation pipeline, which is a JSON array of stages, on one snapshot. Sends each resulting document to
+/// `sink` as a line.
+Status aggregate_documents(const Gateway& gateway, SqlSession& session, const CollectionName& name,
+                           std::string_view pipeline, const ByteSink& sink);
+/// Like explain_query(), for a pipeline. The role must own all collections that it reads.
+Result<std::string> explain_pipeline(const Gateway& gateway, SqlSession& session,
+                                     const CollectionName& name, std::string_view pipeline);
+
 }  // namespace aerolith::api::collections

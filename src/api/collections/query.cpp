@@ -1,4 +1,5 @@
 #include "api/collections/cursor.h"
+#include "api/collections/pipeline_compiler.h"
 #include "api/collections/query_sql.h"
 #include "security/digest.h"
 
@@ -34,6 +35,39 @@ std::string cursor_after(const QuerySql& query, RowView row) {
     return (cursor += '.') += to_hex(row[0].value_or(""));
 }
 
+/// Runs `statement`, which reads `tables`, and returns its plan.
+Result<std::string> explain_statement(SqlSession& session, const Sql& statement,
+                                      const std::vector<RelationPtr>& tables) {
+    // The row counts would reveal hidden rows to a role that may have no other way to run EXPLAIN.
+    for (const RelationPtr& table : tables) {
+        Sql owns("SELECT pg_has_role(");
+        owns.parameter(std::to_string(table->owner)).add("::oid, 'USAGE')");
+        if (TRY(session.value(owns)) != "t")
+            return error(SqlState::kInsufficientPrivilege,
+                         "must be owner of collection \"{}\" to explain a query", table->name);
+    }
+    std::string plan;
+    TRY(session.execute(Sql("EXPLAIN ANALYZE ").add(statement), [&](RowView row) -> Status {
+        (plan += row[0].value_or("")) += '\n';
+        return {};
+    }));
+    return plan;
+}
+
+/// Sends the only column of each row as a line.
+Status send_lines(SqlSession& session, const Sql& statement, const ByteSink& sink) {
+    constexpr std::size_t kChunkBytes = 64 << 10;
+    std::string lines;
+    TRY(session.execute(statement, [&](RowView row) -> Status {
+        (lines += row[0].value_or("null")) += '\n';
+        if (lines.size() < kChunkBytes) return {};
+        TRY(sink(lines));
+        lines.clear();
+        return {};
+    }));
+    return lines.empty() ? Status() : sink(lines);
+}
+
 }  // namespace
 
 Result<Page> query_documents(SqlSession& session, const CollectionName& name, const Query& query) {
@@ -57,38 +91,29 @@ Result<std::string> explain_query(SqlSession& session, const CollectionName& nam
                                   const Query& query) {
     const std::int64_t size = TRY(page_size(query));
     const QuerySql parts = TRY(QuerySql::build(session, name, query));
-    // The row counts would reveal hidden rows to a role that may have no other way to run EXPLAIN.
-    const RelationPtr table = TRY(find_collection(session, name));
-    Sql owns("SELECT pg_has_role(");
-    owns.parameter(std::to_string(table->owner)).add("::oid, 'USAGE')");
-    if (TRY(session.value(owns)) != "t")
-        return error(SqlState::kInsufficientPrivilege,
-                     "must be owner of collection \"{}\" to explain a query", name.table);
-    std::string plan;
-    TRY(session.execute(Sql("EXPLAIN ANALYZE ").add(page_sql(parts, size)),
-                        [&](RowView row) -> Status {
-                            (plan += row[0].value_or("")) += '\n';
-                            return {};
-                        }));
-    return plan;
+    return explain_statement(session, page_sql(parts, size), {TRY(find_collection(session, name))});
 }
 
 Status export_documents(SqlSession& session, const CollectionName& name, const Query& query,
                         const ByteSink& sink) {
-    constexpr std::size_t kChunkBytes = 64 << 10;
     const QuerySql parts = TRY(QuerySql::build(session, name, query));
     Sql sql("SELECT ");
     sql.add(parts.projected(kDocumentWithIdSql)).add(parts.clauses());
     if (query.limit != 0) sql.add(" LIMIT ").number(query.limit);
-    std::string lines;
-    TRY(session.execute(sql, [&](RowView row) -> Status {
-        (lines += row[0].value_or("null")) += '\n';
-        if (lines.size() < kChunkBytes) return {};
-        TRY(sink(lines));
-        lines.clear();
-        return {};
-    }));
-    return lines.empty() ? Status() : sink(lines);
+    return send_lines(session, sql, sink);
+}
+
+Status aggregate_documents(const Gateway& gateway, SqlSession& session, const CollectionName& name,
+                           std::string_view pipeline, const ByteSink& sink) {
+    const Sql statement = TRY(PipelineCompiler(gateway, session).compile(name, pipeline));
+    return send_lines(session, statement, sink);
+}
+
+Result<std::string> explain_pipeline(const Gateway& gateway, SqlSession& session,
+                                     const CollectionName& name, std::string_view pipeline) {
+    PipelineCompiler compiler(gateway, session);
+    const Sql statement = TRY(compiler.compile(name, pipeline));
+    return explain_statement(session, statement, compiler.tables());
 }
 
 }  // namespace aerolith::api::collections

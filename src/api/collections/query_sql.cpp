@@ -1,6 +1,6 @@
 #include "api/collections/query_sql.h"
 #include "api/collections/cursor.h"
-#include "functions/json/documents/projection.h"
+#include "functions/json/pipelines/projection.h"
 #include "parser/jsonpath/json_path.h"
 
 namespace aerolith::api::collections {
@@ -30,7 +30,9 @@ Result<QuerySql> QuerySql::build(SqlSession& session, const CollectionName& name
     TRY(built.set_order(query.sort));
     if (!query.projection.empty()) {
         const std::string projection = TRY(request_jsonb(query.projection));
-        TRY(DocumentProjection::parse(JsonbView(projection)));
+        pipelines::Dependencies unused;
+        TRY(pipelines::Projection::parse(JsonbView(projection),
+                                         pipelines::Projection::Syntax::kQuery, unused));
         built.projection_ = query.projection;
     }
     built.clauses_.add(" FROM ").name(name.schema, name.table);

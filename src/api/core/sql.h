@@ -48,6 +48,8 @@ class Sql {
     }
 
     bool empty() const { return text_.empty(); }
+    /// Returns the length of the text in bytes, without the numbers of the placeholders.
+    std::size_t text_size() const { return text_.size(); }
     /// Returns the statement with the placeholders $1, $2 and so on.
     std::string text() const;
     const std::vector<std::optional<std::string>>& parameters() const { return parameters_; }

@@ -172,24 +172,39 @@ Status handle_import(Call& call) {
     return reply(call, response);
 }
 
-Status handle_export(Call& call) {
+/// Sends the lines that `produce` writes as a stream of ExportResponse messages.
+Status reply_with_lines(Call& call, const std::function<Status(const ByteSink&)>& produce) {
     constexpr std::size_t kMessageBytes = 64 * 1024;
-    const auto [request, name, session] = TRY(open_call<v1::QueryRequest>(call));
     v1::ExportResponse response;
     std::string& data = *response.mutable_data();
-    TRY(collections::export_documents(session, name, query_of(request),
-                                      [&](std::string_view lines) -> Status {
-                                          while (data.size() + lines.size() > kMessageBytes) {
-                                              const std::size_t taken = kMessageBytes - data.size();
-                                              data += lines.substr(0, taken);
-                                              lines.remove_prefix(taken);
-                                              TRY(call.write(response.SerializeAsString()));
-                                              data.clear();
-                                          }
-                                          data += lines;
-                                          return {};
-                                      }));
+    TRY(produce([&](std::string_view lines) -> Status {
+        while (data.size() + lines.size() > kMessageBytes) {
+            const std::size_t taken = kMessageBytes - data.size();
+            data += lines.substr(0, taken);
+            lines.remove_prefix(taken);
+            TRY(call.write(response.SerializeAsString()));
+            data.clear();
+        }
+        data += lines;
+        return {};
+    }));
     return data.empty() ? Status() : reply(call, response);
+}
+
+Status handle_export(Call& call) {
+    const auto opened = TRY(open_call<v1::QueryRequest>(call));
+    return reply_with_lines(call, [&](const ByteSink& sink) {
+        return collections::export_documents(opened.session, opened.name, query_of(opened.request),
+                                             sink);
+    });
+}
+
+Status handle_aggregate(Call& call) {
+    const auto opened = TRY(open_call<v1::AggregateRequest>(call));
+    return reply_with_lines(call, [&](const ByteSink& sink) {
+        return collections::aggregate_documents(call.gateway(), opened.session, opened.name,
+                                                opened.request.pipeline(), sink);
+    });
 }
 
 Status handle_watch(Call& call) {
@@ -215,6 +230,7 @@ constexpr Method kCollectionMethods[] = {
     {"/aerolith.v1.Collections/Write", handle_write},
     {"/aerolith.v1.Collections/Batch", handle_batch},
     {"/aerolith.v1.Collections/Query", handle_query},
+    {"/aerolith.v1.Collections/Aggregate", handle_aggregate},
     {"/aerolith.v1.Collections/Import", handle_import, true},
     {"/aerolith.v1.Collections/Export", handle_export},
     {"/aerolith.v1.Collections/Watch", handle_watch},

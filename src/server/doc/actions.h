@@ -19,6 +19,7 @@ Status run_put(Invocation& call);
 Status run_get(Invocation& call);
 Status run_delete(Invocation& call);
 Status run_query(Invocation& call);
+Status run_aggregate(Invocation& call);
 Status run_watch(Invocation& call);
 Status run_import(Invocation& call);
 Status run_export(Invocation& call);

@@ -13,6 +13,7 @@ struct DocOptions {
 
     std::string collection, id, json, file, if_match, resume;
     bool if_absent = false, merge = false, replace = false, create = false, etag = false;
+    bool bson = false;
 
     std::string filter, jsonpath, sort, projection;
     std::int64_t limit = 0;

@@ -65,4 +65,18 @@ Status run_query(Invocation& call) {
     });
 }
 
+Status run_aggregate(Invocation& call) {
+    constexpr std::size_t kRowsPerTable = 1000;
+    ApiRequest request{"POST", collection_path(call.options, "aggregate"), call.options.json};
+    std::vector<Json> documents;
+    request.each_line = [&](std::string_view line) -> Result<bool> {
+        documents.push_back(TRY(parse_object(line, "a line of the response")));
+        if (documents.size() == kRowsPerTable)
+            TRY(print_objects(std::exchange(documents, {}), call.options.format));
+        return true;
+    };
+    TRY(call.client.send(request));
+    return print_objects(documents, call.options.format);
+}
+
 }  // namespace aerolith::doc

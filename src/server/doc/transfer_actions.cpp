@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 #include "server/doc/actions.h"
+#include "server/doc/bson_reader.h"
 #include "server/doc/output.h"
 
 namespace aerolith::doc {
@@ -77,7 +78,12 @@ Result<std::string> sealed_line(const FieldCipher& cipher, const std::string& li
 
 Result<Json> upload_lines(Invocation& call, const std::string& path) {
     constexpr std::size_t kChunkBytes = 60'000;
-    std::ifstream input(path);
+    std::ifstream input;
+    std::optional<BsonReader> dump;
+    if (call.options.bson || path.ends_with(".bson") || path.ends_with(".bson.gz"))
+        dump = TRY(BsonReader::open(path));
+    else
+        input.open(path);
     auto read_error = [&] {
         return error(SqlState::kIoError, "could not read file \"{}\": {}", path,
                      std::strerror(errno));
@@ -86,7 +92,7 @@ Result<Json> upload_lines(Invocation& call, const std::string& path) {
     std::error_code is_pipe;
     const std::uintmax_t size = std::filesystem::file_size(path, is_pipe);
     ProgressBar progress(call.options.progress, is_pipe ? 0 : size);
-    std::uint64_t number = 0;
+    std::uint64_t number = 0, offset = 0;
     DocumentReader reader(input);
     ApiRequest request{
         "POST",
@@ -94,10 +100,11 @@ Result<Json> upload_lines(Invocation& call, const std::string& path) {
     request.upload = [&]() -> Result<std::string> {
         std::string chunk;
         for (std::string line; chunk.size() < kChunkBytes; chunk += '\n') {
-            if (!TRY(reader.next(line))) break;
+            if (!TRY(dump ? dump->next(line) : reader.next(line))) break;
             ++number;
             if (line.find_first_not_of(" \t\r") == line.npos) continue;
-            progress.advance(line.size() + 1);
+            const std::uint64_t end = dump ? dump->offset() : offset + line.size() + 1;
+            progress.advance(end - std::exchange(offset, end));
             if (call.cipher.has_key()) line = TRY(sealed_line(call.cipher, line, number));
             chunk += line;
         }

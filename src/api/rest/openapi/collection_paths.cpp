@@ -126,6 +126,11 @@ void add_query_paths(DocumentSections& document) {
         parameter_node("resume", "query", typed("string"), "The token of the last event received");
     add_collection_path(document, "/{collection}/query",
                         {{"post", {"queryDocuments", "Finds documents", {}, query, page}}});
+    const Content pipeline =
+        json_content(object_of({{"pipeline", array_of(any_object())}}, {"pipeline"}));
+    add_collection_path(
+        document, "/{collection}/aggregate",
+        {{"post", {"aggregateDocuments", "Runs an aggregation pipeline", {}, pipeline, lines}}});
     add_collection_path(
         document, "/{collection}/explain",
         {{"post", {"explainQuery", "Returns the plan of a query", {}, query, plan}}});

@@ -6,7 +6,6 @@
 
 #include "functions/families.h"
 #include "functions/json/documents/filter.h"
-#include "functions/json/documents/projection.h"
 #include "functions/json/documents/value_order.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -67,11 +66,6 @@ Status field_sort_key(std::string_view document, std::string_view field, bool de
     return {};
 }
 
-Status project_document(std::string_view document, std::string_view projection, std::string& out) {
-    TRY(DocumentProjection::parse(JsonbView(projection))).apply(JsonbView(document), out);
-    return {};
-}
-
 /// Implements RFC 7396 by merging the sorted members of both objects.
 Status append_merge_patched(DocumentField target, JsonbView patch, std::size_t depth,
                             std::string& out) {
@@ -129,10 +123,6 @@ constexpr FunctionSpec kDocumentQueryFunctions[] = {
              "Returns the key of the smallest value of a field, or of the largest if the last "
              "argument is true.",
              {R"(SELECT aerolith.document_sort_key('{"a": [1, "b"]}', 'a', true))", "\\x046200"}),
-    function(
-        15504, "aerolith.document_project(jsonb, jsonb) -> jsonb", vectorise<project_document>,
-        "Applies a MongoDB-style projection to a document.",
-        {R"(SELECT aerolith.document_project('{"a": 1, "b": 2}', '{"a": 0}'))", R"({"b": 2})"}),
     function(
         15505, "aerolith.document_patch(jsonb, jsonb) -> jsonb", vectorise<merge_patch_document>,
         "Applies a JSON merge patch (RFC 7396) to a document.",
