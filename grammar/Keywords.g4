@@ -49,6 +49,8 @@ kwUnreserved
     | K_UNCONDITIONAL
     // AerolithDB's keyword for machine learning.
     | K_MODEL
+    // Keywords of SQL/PGQ.
+    | K_DESTINATION | K_EDGE | K_GRAPH | K_PROPERTIES | K_PROPERTY | K_RELATIONSHIP | K_VERTEX
     // Other keywords of PostgreSQL 17 and 18.
     | K_ENFORCED | K_PERIOD | K_SOURCE | K_TARGET | K_VIRTUAL
     // AerolithDB's keywords for jobs.

@@ -5,12 +5,13 @@ lexer grammar SqlLexer;
 
 // Produced by the token driver: AS before OF SYSTEM TIME, NULLS before FIRST or LAST, WITH before TIME or ORDINALITY,
 // GROUPING before SETS, ROWS before FROM, AT before TIME or LOCAL, OPERATOR and JSON before a parenthesis, WITHOUT
-// before TIME, FORMAT before JSON, FOR before SYSTEM_TIME, and the words after IS JSON.
+// before TIME, FORMAT before JSON, FOR before SYSTEM_TIME, the words after IS JSON, and the first words of GRAPH_TABLE and
+// PROPERTY GRAPH in FROM.
 // An integer that does not fit int4 becomes a NUMERIC.
 tokens {
   JSON_LA, FORMAT_LA, JSON_TEST, JSON_TEST_VALUE, JSON_TEST_SCALAR, JSON_TEST_OBJECT, JSON_TEST_ARRAY, JSON_TEST_WITH, JSON_TEST_WITHOUT,
   JSON_TEST_KEYS, WITHOUT_LA, AS_OF, NULLS_LA, WITH_LA, GROUPING_LA, ROWS_LA, AT_LA, AT_LOCAL, OPERATOR_LA, FOR_LA,
-  ASOF_LA
+  ASOF_LA, GRAPH_TABLE_LA, PROPERTY_LA
 }
 
 K_ABORT : 'abort' ;
@@ -127,6 +128,7 @@ K_DELIMITERS : 'delimiters' ;
 K_DEPENDS : 'depends' ;
 K_DEPTH : 'depth' ;
 K_DESC : 'desc' ;
+K_DESTINATION : 'destination' ;
 K_DETACH : 'detach' ;
 K_DICTIONARY : 'dictionary' ;
 K_DISABLE : 'disable' ;
@@ -138,6 +140,7 @@ K_DOMAIN : 'domain' ;
 K_DOUBLE : 'double' ;
 K_DROP : 'drop' ;
 K_EACH : 'each' ;
+K_EDGE : 'edge' ;
 K_ELSE : 'else' ;
 K_EMPTY : 'empty' ;
 K_ENABLE : 'enable' ;
@@ -182,6 +185,7 @@ K_GENERATED : 'generated' ;
 K_GLOBAL : 'global' ;
 K_GRANT : 'grant' ;
 K_GRANTED : 'granted' ;
+K_GRAPH : 'graph' ;
 K_GREATEST : 'greatest' ;
 K_GROUP : 'group' ;
 K_GROUPING : 'grouping' ;
@@ -349,6 +353,8 @@ K_PROCEDURAL : 'procedural' ;
 K_PROCEDURE : 'procedure' ;
 K_PROCEDURES : 'procedures' ;
 K_PROGRAM : 'program' ;
+K_PROPERTIES : 'properties' ;
+K_PROPERTY : 'property' ;
 K_PUBLICATION : 'publication' ;
 K_QUOTE : 'quote' ;
 K_QUOTES : 'quotes' ;
@@ -363,6 +369,7 @@ K_REFERENCES : 'references' ;
 K_REFERENCING : 'referencing' ;
 K_REFRESH : 'refresh' ;
 K_REINDEX : 'reindex' ;
+K_RELATIONSHIP : 'relationship' ;
 K_RELATIVE : 'relative' ;
 K_RELEASE : 'release' ;
 K_RENAME : 'rename' ;
@@ -488,6 +495,7 @@ K_VARYING : 'varying' ;
 K_VERBOSE : 'verbose' ;
 K_VERIFY : 'verify' ;
 K_VERSION : 'version' ;
+K_VERTEX : 'vertex' ;
 K_VIEW : 'view' ;
 K_VIEWS : 'views' ;
 K_VIRTUAL : 'virtual' ;
@@ -525,6 +533,8 @@ LP : '(' ;
 RP : ')' ;
 LB : '[' ;
 RB : ']' ;
+LBRACE : '{' ;
+RBRACE : '}' ;
 COMMA : ',' ;
 SEMI : ';' ;
 DOT : '.' ;

@@ -6,6 +6,7 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, SqlXml, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Model, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, ResourceGroup, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
+       PropertyGraph,
        Prepare, Cursor, Notify, Call, Foreign, Tablespace, Publication, Subscription, OperatorClass, Conversion,
        TextSearch, Backup, Job, Collation, Statistics, Unsupported;
 
@@ -65,6 +66,7 @@ statement
 
 createStatement
     : K_CREATE ( createUserMapping | createTablespace | createPublication | createOperatorClass | createOperatorFamily
+               | createPropertyGraph
                | createConversion | createAccessMethod | createLanguage | createSubscription | createChangefeed
                | createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
@@ -75,6 +77,7 @@ createStatement
 
 alterStatement
     : K_ALTER ( alterUserMapping | alterTablespace | alterPublication | alterOperatorClass | alterConversion | alterSubscription
+              | alterPropertyGraph
               | alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject

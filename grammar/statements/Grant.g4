@@ -15,7 +15,7 @@ grantee : K_GROUP? roleSpec ;
 privileges : K_ALL K_PRIVILEGES? columnList? | privilege (COMMA privilege)* ;
 privilege : (K_SELECT | K_REFERENCES | K_CREATE | K_ALTER K_SYSTEM | word) columnList? ;
 grantTarget
-    : K_TABLE? nameList
+    : (K_TABLE | K_PROPERTY K_GRAPH)? nameList
     | ( K_SEQUENCE | K_DATABASE | K_SCHEMA | K_DOMAIN | K_TYPE | K_LANGUAGE | K_TABLESPACE | K_PARAMETER
       | K_FOREIGN (K_SERVER | K_DATA K_WRAPPER) ) nameList
     | (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_MODEL) functionReference (COMMA functionReference)*

@@ -68,6 +68,7 @@ tablePrimary
     | K_ONLY (name | LP name RP) (systemTime systemTimeAlias? | tableAlias? tableSample?)
     | sqlFunction (WITH_LA K_ORDINALITY)? tableAlias?
     | K_LATERAL (LP query RP | functionTable) tableAlias?
+    | (graphTable | graphDefinition) tableAlias?
     | rowsFrom (WITH_LA K_ORDINALITY)? tableAlias?
     | LP (nestedQuery | tableRef queryTail?) RP tableAlias?
     ;
@@ -75,6 +76,7 @@ functionTable
     : ((IDENT | kwUnreserved | kwUnreservedAs | kwColumnType | kwTypeFunction) (DOT colLabel)* callArguments | sqlFunction
       | rowsFrom)
       (WITH_LA K_ORDINALITY)?
+    | graphTable
     ;
 rowsFrom : ROWS_LA K_FROM LP rowsFromItem (COMMA rowsFromItem)* RP ;
 rowsFromItem : expr (K_AS aliasColumns)? ;

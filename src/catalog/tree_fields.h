@@ -2,6 +2,7 @@
 
 #include "parser/ast/dml.h"
 #include "parser/ast/expressions.h"
+#include "parser/ast/graph.h"
 #include "parser/ast/json.h"
 #include "parser/ast/merge.h"
 #include "parser/ast/notify.h"
@@ -74,6 +75,16 @@ FIELDS(FunctionRef, n.alias, n.functions, n.rows_from, n.lateral, n.with_ordinal
 FIELDS(JoinRef, n.alias, n.join, n.natural, n.left, n.right, n.on, n.using_columns, n.using_alias)
 FIELDS(JsonTable, n.alias, n.document, n.passing, n.rows, n.reports_errors)
 
+FIELDS(GraphLabel, n.name, n.properties, n.has_all_columns, n.excluded)
+FIELDS(GraphEndpoint, n.columns, n.vertex, n.referenced)
+FIELDS(GraphElementTable, n.table, n.alias, n.key, n.is_edge, n.source, n.destination, n.labels)
+FIELDS(PropertyGraph, n.alias, n.elements)
+FIELDS(LabelExpr, n.kind, n.name, n.operands)
+FIELDS(PathFactor, n.kind, n.direction, n.variable, n.labels, n.factors, n.where, n.is_quantified,
+       n.min, n.max)
+FIELDS(PathPattern, n.variable, n.is_shortest, n.mode, n.factors)
+FIELDS(GraphTable, n.alias, n.graph, n.paths, n.where, n.columns)
+
 FIELDS(Target, n.expr, n.alias)
 FIELDS(GroupItem, n.kind, n.expr, n.items)
 FIELDS(FrameBound, n.kind, n.offset)
@@ -122,7 +133,7 @@ struct Derived<ast::Expr> {
 template <>
 struct Derived<ast::TableRef> {
     using Types = std::tuple<ast::RelationRef, ast::SubqueryRef, ast::FunctionRef, ast::JoinRef,
-                             ast::JsonTable, ast::XmlTable>;
+                             ast::JsonTable, ast::XmlTable, ast::PropertyGraph, ast::GraphTable>;
 };
 template <>
 struct Derived<ast::Statement> {

@@ -15,6 +15,7 @@ constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
     {ObjectType::kIndex, "INDEX"},
     {ObjectType::kLargeObject, "LARGE OBJECT"},
     {ObjectType::kMaterializedView, "MATERIALIZED VIEW"},
+    {ObjectType::kPropertyGraph, "PROPERTY GRAPH"},
     {ObjectType::kSchema, "SCHEMA"},
     {ObjectType::kSequence, "SEQUENCE"},
     {ObjectType::kTable, "TABLE"},

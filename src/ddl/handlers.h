@@ -4,6 +4,7 @@
 #include "parser/ast/all.h"
 #include "parser/ast/collation.h"
 #include "parser/ast/operator_class.h"
+#include "parser/ast/property_graph.h"
 #include "parser/ast/publication.h"
 #include "parser/ast/resource_group.h"
 #include "parser/ast/statistics.h"

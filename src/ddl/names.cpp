@@ -28,6 +28,7 @@ constexpr RelationType kRelationTypes[] = {
     {ast::ObjectType::kSequence, RelationKind::kSequence, "sequence"},
     {ast::ObjectType::kForeignTable, RelationKind::kForeignTable, "foreign table"},
     {ast::ObjectType::kIndex, RelationKind::kIndex, "index"},
+    {ast::ObjectType::kPropertyGraph, RelationKind::kView, "property graph"},
 };
 
 Error system_schema_denied(std::string_view schema, std::string_view name) {

@@ -14,7 +14,7 @@ file(GLOB kernels RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ivfflat/kernels.cpp)
 
 aerolith_library(features DEPENDS aerolith_session
   PCH session
-  SPLIT_AT cl l q
+  SPLIT_AT bm c cl iv l mod mon pr q
   COLD ${cold}
   HOT support/databases/data_copier
   SEPARATE ${kernels})

@@ -12,6 +12,6 @@ aerolith_antlr(aerolith_plpgsql_grammar NAMESPACE aerolith::plpgsql
   PARSER ${CMAKE_SOURCE_DIR}/grammar/PlPgSqlParser.g4)
 aerolith_library(parser DEPENDS aerolith_common aerolith_sql_grammar aerolith_jsonpath_grammar aerolith_plpgsql_grammar
   COLD build/administration build/alter build/backup build/constraints build/create_ build/definitions build/foreign
-    build/grants build/objects build/operator_classes build/policies build/publications
+    build/grants build/objects build/operator_classes build/policies build/property_graphs build/publications
     build/resource_groups build/routines build/rules build/statistics build/subscriptions build/tablespaces build/text_search build/user_types)
 target_link_libraries(aerolith_parser PRIVATE aerolith_types)

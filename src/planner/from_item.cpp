@@ -12,11 +12,12 @@
 namespace aerolith {
 namespace {
 
-/// Returns the name of the function if `ref` is an unqualified call without further clauses, or else an empty string.
-std::string_view plain_call_name(const ast::FunctionRef& ref) {
-    if (ref.rows_from || ref.with_ordinality || !ref.columns.empty()) return {};
+/// Returns whether `ref` is an unqualified call of `item`, without further clauses.
+bool calls_from_item(const ast::FunctionRef& ref, const FromItem& item) {
+    if (ref.rows_from || ref.with_ordinality || !ref.columns.empty()) return false;
     const auto* call = ref.functions.front().call->try_as<ast::FunctionCall>();
-    return call && !call->name.qualified() ? call->name.base() : std::string_view();
+    return call && !call->name.qualified() && call->name.base() == item.name &&
+           (!item.accepts || item.accepts(*call));
 }
 
 }  // namespace
@@ -31,8 +32,7 @@ std::vector<FromItem>& from_items() {
 const FromItem* find_from_item(const ast::TableRef& ref) {
     const auto* function = ref.try_as<ast::FunctionRef>();
     for (const FromItem& item : from_items())
-        if (item.kind == ref.kind && (!function || plain_call_name(*function) == item.name))
-            return &item;
+        if (item.kind == ref.kind && (!function || calls_from_item(*function, item))) return &item;
     return nullptr;
 }
 

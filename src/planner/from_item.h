@@ -20,6 +20,10 @@ struct FromItemPrinter {
     std::function<std::string(std::string_view)> quoted;
     /// Appends text on a new line. The numbers change the indentation before it, after it, and for that line alone.
     std::function<void(std::string_view, int, int, int)> line;
+    std::function<std::string(Oid)> relation;
+    /// Makes the columns of one of TableRecord::parts printable, and returns its alias. If the flag is true, the alias is
+    /// made unique and qualifies the columns. Otherwise all columns in the item are printed unqualified.
+    std::function<std::string(const TableRecord&, bool)> declare;
 };
 
 /// An item of FROM that computes a table, such as JSON_TABLE. See docs/internals/adding-a-from-item.md.
@@ -33,6 +37,8 @@ struct FromItem {
     /// Prints the item without its alias, for a stored definition.
     void (*print)(const ast::TableRef& ref, const TableRecord& table,
                   const FromItemPrinter& printer) = nullptr;
+    /// If set, the item takes over only the calls for which this returns true.
+    bool (*accepts)(const ast::FunctionCall& call) = nullptr;
 };
 
 /// Returns the items of this server. Only install_feature() changes the list.

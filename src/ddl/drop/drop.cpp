@@ -1,6 +1,7 @@
 #include "parser/ast/drop.h"
 #include "catalog/index_methods.h"
 #include "catalog/object_parts.h"
+#include "catalog/property_graph.h"
 #include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/schema_lookup.h"
@@ -21,7 +22,8 @@ namespace {
 /// Returns nullptr if the relation does not exist and IF EXISTS was specified.
 Result<RelationPtr> find_dropped(const ast::ObjectReference& object, RelationKind kind,
                                  const ast::DropStatement& statement, StatementContext& context) {
-    const std::string_view word = relation_kind_name(kind);
+    const bool is_graph = statement.object_type == ast::ObjectType::kPropertyGraph;
+    const std::string_view word = is_graph ? "property graph" : relation_kind_name(kind);
     ast::RelationName name = relation_name(object.name);
     RelationPtr relation = TRY(find_relation(name, context, true));
     if (!relation) {
@@ -37,7 +39,7 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, RelationKin
             error(SqlState::kUndefinedTable, "{} \"{}\" does not exist", word, name.name)));
         return RelationPtr{};
     }
-    if (relation->kind != kind) {
+    if (relation->kind != kind || (is_graph && !TRY(decode_property_graph(*relation)))) {
         return wrong_object_type(relation->name, word)
             .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(relation->kind),
                               relation_kind_name(relation->kind)));

@@ -5,6 +5,7 @@
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
+#include "ddl/tables/graph_readers.h"
 #include "ddl/tables/relation_oids.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/stored_type.h"
@@ -141,6 +142,8 @@ Result<std::string> execute_create_view(const ast::CreateViewStatement& statemen
     // The clause follows the WITH list in the statement, and so it does in pg_class.reloptions.
     if (statement.check_option != ast::ViewCheckOption::kNone)
         std::ranges::rotate(view.options, view.options.begin() + 1);
+    GraphReaders readers;
+    if (statement.replace) TRY(readers.lock(view.schema, view.name, context));
     RelationPtr existing = context.catalog().find_relation(view.schema, view.name);
     if (existing && statement.replace) {
         if (existing->kind != RelationKind::kView) return wrong_object_type(view.name, "view");
@@ -162,6 +165,7 @@ Result<std::string> execute_create_view(const ast::CreateViewStatement& statemen
         TRY(claim_relation_name(view.schema, view.name, view.oid, context));
     }
     TRY(context.save(view));
+    TRY(readers.check_unchanged(context));
     if (existing && column_blocking_reshape(view.row_type, context.catalog()).empty())
         TRY(reshape_stored_values(view.row_type, existing->columns, view.columns, context));
     return std::string("CREATE VIEW");

@@ -1,6 +1,7 @@
 #include <chrono>
 
 #include "executor/distributed/rows_codec.h"
+#include "executor/graphs/graph_search.h"
 #include "executor/operator.h"
 #include "executor/operators/correlated_loop.h"
 #include "executor/operators/operators.h"
@@ -85,6 +86,8 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
             return make_cte_scan(as<PhysicalCteScan>(node), context);
         case PlanKind::kRecursive:
             return make_recursive(as<PhysicalRecursive>(node), context);
+        case PlanKind::kGraphSearch:
+            return make_graph_search(as<PhysicalGraphSearch>(node), context);
         case PlanKind::kWindow:
             return make_window(as<PhysicalWindow>(node), context);
         case PlanKind::kLockRows:

@@ -2,6 +2,7 @@
 
 #include "common/number_spelling.h"
 #include "parser/antlr/bare_labels.h"
+#include "parser/antlr/graph_tokens.h"
 #include "parser/antlr/keyword_names.h"
 #include "parser/antlr/lexer_tables.h"
 #include "sql_symbols.h"
@@ -107,6 +108,9 @@ Error syntax_error_at(std::string_view text, const SqlToken& token) {
 
 Error Tokenizer::unexpected(std::uint32_t index) {
     if (tokens_[index].type == sql::BAD) return std::move(*error_);
+    if (const std::string_view clause = unsupported_graph_clause(text_, tokens_, index);
+        !clause.empty())
+        return not_supported(clause, static_cast<int>(tokens_[index].begin));
     return syntax_error_at(text_, tokens_[index]);
 }
 
@@ -158,6 +162,8 @@ std::size_t Tokenizer::one_token(std::size_t at) {
         case sql::K_WITHOUT:
         case sql::K_JOIN:
         case sql::K_JSON:
+        case sql::K_MATCH:
+        case sql::K_PROPERTY:
             needs_look_ahead_ = true;
             break;
         case sql::INTEGER:
@@ -371,6 +377,7 @@ std::size_t Tokenizer::operator_token(std::size_t at, std::size_t end) {
 
 // Changes the type of keywords whose meaning depends on the neighboring tokens.
 void Tokenizer::look_ahead() {
+    bool has_graph_pattern = false;  // in the current statement
     for (std::size_t i = 0; i + 1 < tokens_.size(); ++i) {
         SqlToken& token = tokens_[i];
         std::uint32_t next = tokens_[i + 1].type;
@@ -418,10 +425,19 @@ void Tokenizer::look_ahead() {
             case sql::K_ISNULL:
             case sql::K_NOTNULL:
                 // Before a parenthesis this is a function name, except in a PL/pgSQL cursor declaration with IS
-                // (query).
-                if (next == sql::LP && i > 0 && tokens_[i - 1].type != sql::RP &&
-                    tokens_[i - 1].type != sql::K_CURSOR)
+                // (query), and before a label expression.
+                if (next == sql::LP && i > 0 && !has_graph_pattern &&
+                    tokens_[i - 1].type != sql::RP && tokens_[i - 1].type != sql::K_CURSOR)
                     token.type = sql::IDENT;
+                break;
+            case sql::K_MATCH:
+                has_graph_pattern |= mark_graph_table(text_, tokens_, i);
+                break;
+            case sql::SEMI:
+                has_graph_pattern = false;
+                break;
+            case sql::K_PROPERTY:
+                if (begins_graph_definition(&token)) token.type = sql::PROPERTY_LA;
                 break;
             case sql::K_WITHOUT:
                 if (next == sql::K_TIME) token.type = sql::WITHOUT_LA;

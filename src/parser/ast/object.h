@@ -52,6 +52,7 @@ enum class ObjectType : std::uint8_t {
     kType,
     kUserMapping,
     kView,
+    kPropertyGraph,
 };
 
 /// Identifies an object by name, plus the extra qualifiers that some object types need.

@@ -15,6 +15,8 @@ enum class TableRefKind : std::uint8_t {
     kJoin,
     kJsonTable,
     kXmlTable,
+    kPropertyGraph,
+    kGraphTable,
 };
 
 struct Alias {

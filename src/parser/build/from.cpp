@@ -3,6 +3,7 @@
 #include "parser/ast/json.h"
 #include "parser/ast/select.h"
 #include "parser/build/calls.h"
+#include "parser/build/graphs.h"
 #include "parser/build/json_table.h"
 #include "parser/build/names.h"
 #include "parser/build/operators.h"
@@ -174,6 +175,8 @@ const ast::TableRef* named_table(BuildContext& b, Cursor& c) {
 
 // Builds a FromItem that has its own syntax, or returns null if `c` is not at one.
 ast::TableRef* computed_table(BuildContext& b, Cursor& c, bool lateral) {
+    if (c.is_rule(sql::RuleGraphTable)) return graph_table(b, c.enter());
+    if (c.is_rule(sql::RuleGraphDefinition)) return graph_definition(b, c.enter());
     if (is_json_table(c)) return json_table(b, c);
     if (!is_xml_table(c)) return nullptr;
     ast::XmlTable* table = xml_table(b, c);

@@ -99,6 +99,9 @@ ObjectType object_type(Cursor& c) {
         case sql::K_MATERIALIZED:
             c.skip();
             return ObjectType::kMaterializedView;
+        case sql::K_PROPERTY:
+            c.skip();
+            return ObjectType::kPropertyGraph;
         case sql::K_PROCEDURAL:
             c.skip();
             return ObjectType::kLanguage;

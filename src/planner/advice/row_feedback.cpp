@@ -57,7 +57,8 @@ void add_observations(const PhysicalNode& node, const RowFeedback::Run& run, boo
         return;
     // The other children of these run many times.
     const bool repeats = node.kind == PlanKind::kNestedLoopJoin ||
-                         node.kind == PlanKind::kMergeJoin || node.kind == PlanKind::kRecursive;
+                         node.kind == PlanKind::kMergeJoin || node.kind == PlanKind::kRecursive ||
+                         node.kind == PlanKind::kGraphSearch;
     for (std::size_t i = 0; i < (repeats ? 1 : node.children.size()); ++i)
         add_observations(node.child(i), run, reads_all_of(node, i, is_complete), found);
 }

@@ -59,6 +59,10 @@ std::string_view place_name(ExprPlace place) {
             return "AS OF SYSTEM TIME";
         case ExprPlace::kExpiry:
             return "row expiration expressions";
+        case ExprPlace::kGraphProperty:
+            return "property expressions";
+        case ExprPlace::kGraphTable:
+            return "GRAPH_TABLE";
         case ExprPlace::kHaving:
             return "HAVING";
         case ExprPlace::kWindowDefinition:

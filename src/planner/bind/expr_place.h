@@ -41,6 +41,8 @@ enum class ExprPlace : std::uint8_t {
     kPartitionBound,
     kSystemTime,
     kExpiry,
+    kGraphProperty,
+    kGraphTable,  ///< COLUMNS and the final WHERE of GRAPH_TABLE
     kOther,
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -128,6 +129,8 @@ class Scope {
     mutable std::vector<Subquery> subqueries;
     bool keeps_subqueries = false;
     ColumnId merge_action = 0;  // in RETURNING of MERGE: the column that MERGE_ACTION() reads
+    /// If set, binds the functions that a FromItem defines for its own expressions. Returns null for any other call.
+    std::function<Result<ExprPtr>(const ast::FunctionCall&)> bind_own_call;
 
     /// Appends the tables and the visible columns of `other`.
     void append(const Scope& other);

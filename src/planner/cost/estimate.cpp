@@ -12,6 +12,7 @@
 #include "planner/hints/plan_hints.h"
 #include "planner/logical/comparisons.h"
 #include "planner/logical/filtered_scan.h"
+#include "planner/logical/graph_search.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -390,6 +391,16 @@ double Estimator::rows(const LogicalOp& op) const {
             return rows(op.child(1));
         case LogicalKind::kRecursive:
             return rows(op.child(0)) * 10;
+        case LogicalKind::kGraphSearch: {
+            // Each step is assumed to multiply the paths by ten, until they cover the graph.
+            const auto steps =
+                std::min<std::int64_t>(op.as<LogicalGraphSearch>().rules.max_steps, 6);
+            double paths =
+                std::min(std::pow(10.0, steps), rows(op.child(GraphSearchRules::kAllSteps)));
+            if (op.children.size() > GraphSearchRules::kTargets)
+                paths = std::min(paths, rows(op.child(GraphSearchRules::kTargets)));
+            return rows(op.child()) * std::max(1.0, paths);
+        }
         case LogicalKind::kCteScan: {
             const auto& scan = op.as<LogicalCteScan>();
             auto known = ctes_.find(scan.cte);

@@ -1,3 +1,4 @@
+#include "common/scoped_value.h"
 #include "planner/deparse/deparser.h"
 #include "planner/from_item.h"
 #include "types/type_info.h"
@@ -36,10 +37,21 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
         out_ += ')';
     } else if (const FromItem* item = find_from_item(ref)) {
         const XmlSyntax syntax = xml_syntax();
+        const ScopedValue outer_names(taken_);
+        const ScopedValue qualification(omits_table_names_);
+        const auto declare = [&](const TableRecord& part, bool is_qualified) {
+            ast::RelationRef named;
+            named.alias.name = part.alias;
+            omits_table_names_ = !is_qualified;
+            aliases_[&part] = is_qualified ? choose_alias(part, named) : part.alias;
+            name_columns(part, false, {});
+            return aliases_[&part];
+        };
         item->print(ref, table,
                     {out_, references_sibling_tables(query, table), syntax.value, syntax.type,
                      std::bind_front(&CatalogNames::quoted, &names_),
-                     std::bind_front(&Deparser::keyword, this)});
+                     std::bind_front(&Deparser::keyword, this),
+                     std::bind_front(&Deparser::shown_relation, this), declare});
         if (ref.alias.name.empty() && aliases_[&table] == item->name &&
             !with_renamed_columns_.contains(&table))
             return;

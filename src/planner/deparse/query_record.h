@@ -34,6 +34,7 @@ struct TableRecord {
     std::shared_ptr<const QueryRecord> query;  // set for a subquery
     std::vector<SetFunctionItem> functions;
     std::vector<ExprPtr> values;  // TABLESAMPLE arguments, or expressions of a FromItem
+    std::vector<TableRecord> parts;  // the tables or variables inside a FromItem
     /// For a join: the ON condition as written. `merged` has the columns of USING or NATURAL.
     ExprPtr on;
     std::vector<Merged> merged;

@@ -1,6 +1,7 @@
 #include "planner/logical/operators.h"
 
 #include "planner/logical/deep_trees.h"
+#include "planner/logical/graph_search.h"
 
 namespace aerolith {
 
@@ -147,6 +148,9 @@ void each_output(const LogicalOp& op, const auto& visit) {
             return columns(op.as<LogicalCteScan>().columns);
         case LogicalKind::kRecursive:
             return columns(op.as<LogicalRecursive>().columns);
+        case LogicalKind::kGraphSearch:
+            each_output(op.child(), visit);
+            return columns(op.as<LogicalGraphSearch>().columns);
         case LogicalKind::kInsert:
         case LogicalKind::kUpdate:
         case LogicalKind::kDelete:

@@ -49,6 +49,7 @@ enum class LogicalKind : std::uint8_t {
     kDelete,
     kMerge,
     kCommands,
+    kGraphSearch,  // see graph_search.h
 };
 
 enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull, kSemi, kAnti };

@@ -42,6 +42,7 @@ enum class PlanKind : std::uint8_t {
     kMerge,
     kCommands,
     kMergeJoin,
+    kGraphSearch,
 };
 
 /// The degree of parallelism of a plan whose input is split into ranges.

@@ -1,6 +1,7 @@
 #include "planner/physical/builder.h"
 
 #include "common/scoped_value.h"
+#include "planner/nodes/graph_search.h"
 #include "planner/physical/join_shape.h"
 #include "planner/physical/parallel.h"
 #include "planner/physical/plan.h"
@@ -48,8 +49,8 @@ PhysicalCteScan* scan_run_once(PhysicalNode& node, std::uint32_t cte) {
     if (node.kind == PlanKind::kGather || node.kind == PlanKind::kExchange) return nullptr;
     if (node.kind == PlanKind::kCteScan && static_cast<PhysicalCteScan&>(node).cte == cte)
         return &static_cast<PhysicalCteScan&>(node);
-    const bool repeats =
-        node.kind == PlanKind::kNestedLoopJoin || node.kind == PlanKind::kRecursive;
+    const bool repeats = node.kind == PlanKind::kNestedLoopJoin ||
+                         node.kind == PlanKind::kRecursive || node.kind == PlanKind::kGraphSearch;
     for (std::size_t i = 0; i < (repeats ? 1 : node.children.size()); ++i)
         if (PhysicalCteScan* scan = scan_run_once(*node.children[i], cte)) return scan;
     return nullptr;
@@ -85,6 +86,8 @@ PhysicalPtr PhysicalBuilder::build_operator(const LogicalOp& op) {
             return build_cte_scan(op.as<LogicalCteScan>());
         case LogicalKind::kRecursive:
             return build_recursive(op.as<LogicalRecursive>());
+        case LogicalKind::kGraphSearch:
+            return build_graph_search(op.as<LogicalGraphSearch>());
         case LogicalKind::kInsert:
             return build_insert(op.as<LogicalInsert>());
         case LogicalKind::kUpdate:
@@ -273,6 +276,22 @@ PhysicalPtr PhysicalBuilder::build_recursive(const LogicalRecursive& op) {
         for (ColumnId id : op.inputs[i]) slots.push_back(find_slot(child->columns, id));
         node->children.push_back(std::move(child));
     }
+    return finish(std::move(node));
+}
+
+PhysicalPtr PhysicalBuilder::build_graph_search(const LogicalGraphSearch& op) {
+    auto node = std::make_unique<PhysicalGraphSearch>();
+    node->rules = op.rules;
+    const LogicalOp& steps = op.child(GraphSearchRules::kAllSteps);
+    node->has_constant_steps = is_constant(steps) && is_repeatable(steps);
+    varying_ctes_.insert(op.rules.cte);
+    add_columns(op.columns, *node);
+    for (const OutputColumn& column : op.columns) node->names.push_back(column.name);
+    node->rows = search_.rows(op);
+    node->children.push_back(build(op.child()));
+    for (ColumnId id : op.inputs[0]) node->start.push_back(find_slot(node->child().columns, id));
+    for (std::size_t i = 1; i < op.children.size(); ++i)
+        node->children.push_back(project_columns(build(op.child(i)), op.inputs[i]));
     return finish(std::move(node));
 }
 

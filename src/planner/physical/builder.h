@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+struct LogicalGraphSearch;
+
 /// Creates the plan nodes for the chosen paths and resolves columns to slots. A statement and each of its subqueries
 /// have separate builders.
 class PhysicalBuilder {
@@ -63,6 +65,7 @@ class PhysicalBuilder {
     PhysicalPtr build_values(const LogicalValues& op);
     PhysicalPtr build_cte_scan(const LogicalCteScan& op);
     PhysicalPtr build_recursive(const LogicalRecursive& op);
+    PhysicalPtr build_graph_search(const LogicalGraphSearch& op);
     /// Returns a node that calls the set-returning functions of `op` for each row of `input`, or once if `input` is
     /// null.
     PhysicalPtr set_functions(const LogicalSetFunction& op, PhysicalPtr input, double rows);

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "planner/hints/plan_hints.h"
+#include "planner/logical/graph_search.h"
 #include "planner/logical/operator_order.h"
 #include "planner/physical/division.h"
 #include "planner/physical/parallel_safety.h"
@@ -228,6 +229,7 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (node->kind == PlanKind::kLimit) below.is_below_limit = true;
     for (std::size_t i = 0; i < node->children.size(); ++i) {
         if (merged && !merged->empty() && (*merged)[i] != UINT64_MAX) continue;
+        if (node->kind == PlanKind::kGraphSearch && GraphSearchRules::is_lookup(i)) continue;
         if (i == 1 && node->kind == PlanKind::kHashJoin)
             add_parallelism(node->children[i],
                             for_build_side(static_cast<PhysicalHashJoin&>(*node), below));

@@ -1,4 +1,5 @@
 #include "planner/logical/comparisons.h"
+#include "planner/logical/graph_search.h"
 #include "planner/logical/make.h"
 #include "planner/logical/operators.h"
 #include "planner/physical/key_bounds.h"
@@ -247,6 +248,13 @@ void prune(LogicalPtr& plan, Needed needed) {
             for (std::size_t i = 0; i < 2; ++i)
                 prune(op.children[i], Needed::all_of(recursive.inputs[i]));
             return;
+        }
+        case LogicalKind::kGraphSearch: {
+            const auto& inputs = op.as<LogicalGraphSearch>().inputs;
+            for (std::size_t i = 1; i < op.children.size(); ++i)
+                prune(op.children[i], Needed::all_of(inputs[i]));
+            for (const ColumnId id : inputs[0]) needed.insert(id);
+            return prune(op.children[0], std::move(needed));
         }
         case LogicalKind::kCte: {
             const auto& cte = op.as<LogicalCte>();

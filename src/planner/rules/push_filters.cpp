@@ -1,5 +1,6 @@
 #include "planner/logical/comparisons.h"
 #include "planner/logical/filtered_scan.h"
+#include "planner/logical/graph_search.h"
 #include "planner/logical/make.h"
 #include "planner/logical/parameters.h"
 #include "planner/rules/condition_order.h"
@@ -241,6 +242,18 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
     place_table_filters(op, std::move(conditions), depth);
 }
 
+/// Conditions on the rows at which paths start select those rows before the search.
+void push_into_search(LogicalPtr& op, Conditions conditions, Depth depth) {
+    std::set<ColumnId> found;
+    for (const OutputColumn& column : op->as<LogicalGraphSearch>().columns) found.insert(column.id);
+    Conditions below = take_movable(conditions, [&](const PushedCondition& condition) {
+        const Expr& expr = *condition.expr;
+        return is_movable(expr) && !depth.is_unsafe(expr) && !reads_any_of(expr, found);
+    });
+    for (LogicalPtr& child : op->children) push(child, std::exchange(below, {}), depth);
+    place_filter(op, std::move(conditions));
+}
+
 void push(LogicalPtr& op, Conditions conditions, Depth depth) {
     switch (op->kind) {
         case LogicalKind::kFilter: {
@@ -276,6 +289,8 @@ void push(LogicalPtr& op, Conditions conditions, Depth depth) {
             return push_free(op, std::move(conditions), depth);
         case LogicalKind::kSetOperation:
             return push_into_arms(op, std::move(conditions), depth);
+        case LogicalKind::kGraphSearch:
+            return push_into_search(op, std::move(conditions), depth);
         case LogicalKind::kCte:
             push(op->children[0], {}, depth);
             return push(op->children[1], std::move(conditions), depth);

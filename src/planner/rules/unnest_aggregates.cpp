@@ -1,5 +1,6 @@
 #include "functions/text/masking.h"
 #include "planner/logical/filtered_scan.h"
+#include "planner/logical/graph_search.h"
 #include "planner/logical/make.h"
 #include "planner/physical/path_search.h"
 #include "planner/rules/condition_order.h"
@@ -60,6 +61,8 @@ void collect_read(const LogicalOp& op, std::set<ColumnId>& read) {
         std::ranges::for_each(op.as<LogicalSetOperation>().inputs, add);
     if (op.kind == LogicalKind::kRecursive)
         std::ranges::for_each(op.as<LogicalRecursive>().inputs, add);
+    if (op.kind == LogicalKind::kGraphSearch)
+        std::ranges::for_each(op.as<LogicalGraphSearch>().inputs, add);
     for (const LogicalPtr& child : op.children) collect_read(*child, read);
 }
 

@@ -17,7 +17,8 @@ namespace {
 
 bool allows_aggregates(ExprPlace place) {
     return place == ExprPlace::kSelect || place == ExprPlace::kHaving ||
-           place == ExprPlace::kOrderBy || place == ExprPlace::kWindowDefinition;
+           place == ExprPlace::kOrderBy || place == ExprPlace::kWindowDefinition ||
+           place == ExprPlace::kGraphTable;
 }
 
 /// The arguments of an aggregate cannot call another aggregate or a window function.

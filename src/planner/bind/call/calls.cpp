@@ -219,6 +219,9 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (const EmbeddedExpressions* embedded = context.environment.embedded) {
         if (ExprPtr stored = TRY(embedded->bind(context, call, scope))) return stored;
     }
+    if (scope.bind_own_call) {
+        if (ExprPtr own = TRY(scope.bind_own_call(call))) return own;
+    }
     std::string_view name = call.name.base();
     for (const CallMacro& macro : call_macros()) {
         if (macro.name != name) continue;

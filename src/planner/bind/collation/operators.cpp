@@ -4,6 +4,7 @@
 #include "planner/bind/collation/keys.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/logical/graph_search.h"
 #include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
 
@@ -334,6 +335,16 @@ Status Collations::rewrite_plan(LogicalPtr& plan) {
         }
         case LogicalKind::kRecursive:
             return rewrite_recursive(op.as<LogicalRecursive>());
+        case LogicalKind::kGraphSearch: {
+            // All keys that it compares come from the rows of the vertices, so their bytes identify them.
+            const auto& search = op.as<LogicalGraphSearch>();
+            for (std::size_t i = 1; i <= search.rules.value_count; ++i) {
+                const OutputColumn& list = search.columns[search.columns.size() - i];
+                const std::vector<ColumnId>& step = search.inputs[GraphSearchRules::kAllSteps];
+                columns_[list.id] = of_column(step[step.size() - i], list.type.oid);
+            }
+            return {};
+        }
         case LogicalKind::kInsert:
         case LogicalKind::kUpdate:
         case LogicalKind::kDelete:

@@ -65,6 +65,8 @@ std::string_view place_without_subqueries(ExprPlace place) {
             return "transform expression";
         case ExprPlace::kExpiry:
             return "row expiration expression";
+        case ExprPlace::kGraphProperty:
+            return "property expression";
         case ExprPlace::kSystemTime:
             return "AS OF SYSTEM TIME";
         default:

@@ -151,8 +151,10 @@ Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref
         default:
             if (const FromItem* item = find_from_item(ref))
                 plan = TRY(item->bind(context, ref, scope));
+            else if (const auto* function = ref.try_as<ast::FunctionRef>())
+                plan = TRY(bind_function_ref(context, *function, scope));
             else
-                plan = TRY(bind_function_ref(context, ref.as<ast::FunctionRef>(), scope));
+                return not_supported("this item of FROM", ref.location);
     }
     scope.tables.back().plan = plan.get();
     return plan;
