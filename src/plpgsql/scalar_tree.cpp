@@ -29,6 +29,8 @@ bool is_scalar_node(const Expr& expr) {
         case ExprKind::kCase:
         case ExprKind::kCoalesce:
             return true;
+        case ExprKind::kMinMax:  // the order of a container can depend on user-defined code
+            return type.kind == 'b' && type.element == kInvalidOid && type.compare;
         case ExprKind::kInOut:
             return type.oid == type_oid::kText || type.oid == type_oid::kVarchar;
         case ExprKind::kSubscript:
@@ -138,6 +140,18 @@ Status ScalarTree::compute_inner(Node& node, const Frame& frame, Cell& out) {
             return compute_case(node, frame, out);
         case ExprKind::kSubscript:
             return compute_element(node, frame, out);
+        case ExprKind::kMinMax: {
+            const auto compare = type_info(node.expr->type.oid).compare;
+            const int sign = node.expr->get<bool>() ? 1 : -1;
+            out = {Datum(), true};
+            for (Node& child : node.children) {
+                Cell cell;
+                TRY(compute(child, frame, cell));
+                if (!cell.is_null && (out.is_null || sign * compare(cell.datum, out.datum) > 0))
+                    out = cell;
+            }
+            return {};
+        }
         default:
             return compute_unary(node, frame, out);
     }
