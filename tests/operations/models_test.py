@@ -49,9 +49,13 @@ def test_the_job_resumes_after_a_crash_as_its_role(node):
 
 
 def test_a_paused_job_continues_in_the_background(node):
+    node.sql("CREATE TABLE event (tag text)", """CREATE FUNCTION note() RETURNS event_trigger SECURITY DEFINER LANGUAGE plpgsql
+             AS 'BEGIN INSERT INTO event VALUES (tg_tag); END'""",
+             "CREATE EVENT TRIGGER note ON ddl_command_end WHEN tag IN ('CREATE MODEL') EXECUTE FUNCTION note()")
     with ThreadPoolExecutor() as pool, armed(node, "model.rows_read") as reached:
         client = pool.submit(node.fails, "57014", create("paused", "logistic_reg"))
         wait_until(lambda: reached.stat().st_size)
+        node.sql("BEGIN; LOCK point_row NOWAIT; COMMIT")
         number = node.value(job("job", "paused"))
         node.sql(f"PAUSE JOB {number}")
         client.result()
@@ -59,6 +63,7 @@ def test_a_paused_job_continues_in_the_background(node):
     node.sql(f"RESUME JOB {number}")
     node.wait_for(job("state", "paused"), "done")
     equal(node.value("SELECT paused(36, 'it''s 0')"), True)
+    equal(node.sql("TABLE event"), [("CREATE MODEL",)])
 
 
 def test_training_shows_progress_and_can_be_cancelled(node):
@@ -66,15 +71,22 @@ def test_training_shows_progress_and_can_be_cancelled(node):
     endless = create("endless", "boosted_tree_classifier", ", max_iterations = 2000, max_tree_depth = 1", rows)
     with ThreadPoolExecutor() as pool:
         client = pool.submit(node.fails, "57014", endless)
-        node.wait_for(job("done > 0 AND total = 2000", "endless"))
+        node.wait_for(job("done > 0 AND total = 100 * 2000", "endless"))
         node.sql(f"CANCEL JOB {node.value(job('job', 'endless'))}")
         client.result()
     node.wait_for(job("state", "endless"), "cancelled")
 
 
 def test_training_stays_within_the_memory_limit(node):
-    rows = "SELECT n AS x, n % 1000 AS label FROM generate_series(1, 100000) n"
-    node.fails("53200", create("huge", "boosted_tree_classifier", query=rows))
+    rows = "SELECT array_fill(n, '{5000}') AS x, n AS label FROM generate_series(1, 300) n"
+    node.fails("53200", create("huge", "boosted_tree_regressor", ", max_tree_depth = 16", rows))
+
+
+def test_the_budget_of_the_catalog_includes_the_loaded_model(node):
+    used = "SELECT bytes FROM aerolith.catalog_memory WHERE role = 'analyst'"
+    before = node.value(used)
+    node.sql("SET ROLE analyst", create("wide", "kmeans", query="SELECT array_fill(n, '{5000}') FROM generate_series(1, 5) n"))
+    assert node.value(used) - before > 3 * node.value("SELECT length(prosrc) FROM pg_proc WHERE proname = 'wide'")
 
 
 def test_a_dump_restores_models_without_their_rows(node):

@@ -93,8 +93,8 @@ def test_a_model_predicts_where_the_rows_are(cluster, member, outsider):
     sales = outsider.database("sales")
     query = "SELECT count(*) FROM sale s WHERE predict('cheap', s.*) AND predict_probability('cheap', true, s.*) > 0.5"
     for below in 500, 100:
-        sales.sql(f"""CREATE OR REPLACE MODEL cheap OPTIONS (model_type = 'boosted_tree_classifier', max_iterations = 2,
-                      data_split_method = 'no_split') AS SELECT price, price < {below} AS label FROM sale WHERE id % 100 = 0""")
+        sales.sql(f"""CREATE OR REPLACE MODEL cheap OPTIONS (model_type = 'boosted_tree_classifier', max_iterations = 2, learn_rate = 1,
+                      data_split_method = 'no_split') AS SELECT price, price < {below} AS label FROM sale WHERE id <= 1000""")
         equal(sales.value(query), 20 * below)
     plan = str(sales.sql(f"EXPLAIN ANALYZE {query}"))
     rows = [int(each) for each in re.findall(r"Node \d: parts=[1-9]\d* rows=(\d+)", plan)]

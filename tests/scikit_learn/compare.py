@@ -49,8 +49,6 @@ def check_metrics(shown, model_type, labels, classes, fold):
         precision, recall, f1, _ = metrics.precision_recall_fscore_support(labels, predicted, average=average)
         expected = {"accuracy": metrics.accuracy_score(labels, predicted), "precision": precision, "recall": recall,
                     "f1_score": f1, "log_loss": metrics.log_loss(labels, chances, eps=1e-15, labels=classes)}
-        if len(classes) == 2:
-            expected["roc_auc"] = metrics.roc_auc_score(labels, chances[:, 1])
     for name, value in expected.items():
         assert np.isclose(shown[name], value), (model_type, name, shown[name], value)
 
@@ -99,4 +97,4 @@ connection.autocommit = True
 cursor = connection.cursor()
 failed = sum(compare(name, DATA_SETS[name]) for name in sys.argv[2:] or DATA_SETS)
 print(f"{failed} failed")
-sys.exit(failed > 0)
+sys.exit(1 if failed else 0)

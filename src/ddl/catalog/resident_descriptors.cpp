@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "catalog/catalog_memory.h"
+#include "catalog/languages.h"
 #include "common/unmetered.h"
 #include "ddl/catalog/catalog_store.h"
 #include "security/digest.h"
@@ -102,7 +103,10 @@ std::size_t derived_bytes(const TypeDescriptor& type) {
 }
 
 std::size_t derived_bytes(const FunctionDescriptor& function) {
-    return derived_bytes() + sizeof(Routine) + kBytesOfTypeMember * function.parameters.size();
+    // Any call can load a RoutineBody, so the owner pays in advance.
+    const std::size_t loaded = language_of(function).load ? 2 * function.body.size() : 0;
+    return derived_bytes() + sizeof(Routine) + kBytesOfTypeMember * function.parameters.size() +
+           loaded;
 }
 
 Result<DefinitionCost> add_resident_descriptor(char object_class, std::string_view row,

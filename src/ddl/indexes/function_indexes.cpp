@@ -38,6 +38,7 @@ std::set<Oid> callers_of(Oid function, const Catalog& catalog) {
         const auto called_operator = catalog.operators().find(pending.back());
         pending.pop_back();
         for (const auto& [oid, other] : catalog.routines()) {
+            if (other->is_self_contained()) continue;
             const FunctionDescriptor& caller = other->descriptor;
             const bool calls =
                 (routine && may_call(caller, routine->descriptor)) ||

@@ -30,9 +30,12 @@ bool has_same_signature(const FunctionDescriptor& a, const FunctionDescriptor& b
 
 class ModelCreation {
   public:
-    ModelCreation(const ast::CreateModelStatement& statement, SessionContext& session,
-                  UtilityRunner& utilities)
-        : statement_(statement), session_(session), utilities_(utilities) {}
+    ModelCreation(const ast::Statement& statement, SessionContext& session,
+                  SessionFeatures& features, UtilityRunner& utilities)
+        : statement_(statement.as<ast::CreateModelStatement>()),
+          session_(session),
+          features_(features),
+          utilities_(utilities) {}
 
     /// Makes the checks that need neither a job nor the rows. Returns false if IF NOT EXISTS skips the statement.
     Result<bool> prepare() {
@@ -41,12 +44,14 @@ class ModelCreation {
     }
 
     /// Trains the model, and stores it in the session's transaction. REQUIRES: prepare() has returned true.
-    Status run(Job& job) {
+    Status run(Job& job, bool is_durable) {
         std::optional<TrainingRows> rows;
         TRY(utilities_.define([&]() -> Status {
             rows.emplace(TRY(read_training_rows(*statement_.query, options_, job, session_)));
             return {};
         }));
+        // Locks and a snapshot would delay others for the whole training, and be lost with the leader.
+        if (is_durable && !session_.transaction().has_writes()) TRY(session_.next_transaction());
         TRY(failpoint("model.rows_read", session_.cancel_token()));
         TRY(admit_long_statement());
         FunctionDescriptor function;
@@ -56,8 +61,14 @@ class ModelCreation {
             }).finish());
         TRY(session_.storage().transactions().catch_up(session_.cancel_token()));
         TRY(session_.refresh_catalog());
-        // This step alone is repeated after a conflict with other DDL.
-        return utilities_.define([&] { return store(function); });
+        // Only this step fires event triggers, also in a resumed job, and is repeated after a conflict with other DDL.
+        const auto define = [&]() -> Result<std::string> {
+            TRY(utilities_.define([&] { return store(function); }));
+            return std::string(kCreateModelJob);
+        };
+        TRY(features_.wrap(&SessionHooks::around_ddl, statement_, session_.frame().utility_text,
+                           define));
+        return {};
     }
 
   private:
@@ -92,6 +103,11 @@ class ModelCreation {
         TRY(algorithm == Algorithm::kLinear   ? train_linear_model(training, trained)
             : algorithm == Algorithm::kKMeans ? train_kmeans(training, trained)
                                               : train_boosted_trees(training, trained));
+        // Only a weight that is not finite makes a trained model unsound.
+        if (!is_sound(trained))
+            return Error(SqlState::kNumericValueOutOfRange,
+                         "the training of the model has diverged")
+                .hint("Increase l2_reg, or scale the label.");
         measure_quality(set, trained);
         job.progress(job.record().total, job.record().total);
 
@@ -104,11 +120,6 @@ class ModelCreation {
         function.volatility = 'i';
         function.parallel = 's';
         function.body = print_model(trained);
-        // Only a weight that is not finite makes a printed model invalid.
-        if (!parse_model(function.body, std::move(trained.features)).ok())
-            return Error(SqlState::kNumericValueOutOfRange,
-                         "the training of the model has diverged")
-                .hint("Increase l2_reg, or scale the label.");
         return function;
     }
 
@@ -149,6 +160,7 @@ class ModelCreation {
 
     const ast::CreateModelStatement& statement_;
     SessionContext& session_;
+    SessionFeatures& features_;
     UtilityRunner& utilities_;
     ModelOptions options_;
     Oid schema_ = kInvalidOid;
@@ -173,36 +185,31 @@ Status run_to_commit(DurableJob& job, SessionContext& session,
 
 }  // namespace
 
-Result<std::string> execute_create_model(const ast::Statement& statement, std::string_view text,
+Result<std::string> execute_create_model(const ast::Statement& statement, std::string_view,
                                          SessionContext& session, SessionTransaction& transaction,
                                          SessionFeatures& features, UtilityRunner& utilities) {
-    const auto& create = statement.as<ast::CreateModelStatement>();
-    const std::string tag(kCreateModelJob), name(create.name.base());
+    const std::string tag(kCreateModelJob),
+        name(statement.as<ast::CreateModelStatement>().name.base());
     TRY(require_writable(tag, session));
     transaction.has_queried = true;
     transaction.committed_steps.clear();
-    ModelCreation creation(create, session, utilities);
+    ModelCreation creation(statement, session, features, utilities);
     if (!TRY(creation.prepare())) return tag;
 
-    const auto run = [&](Job& job) -> Status {
-        TRY(features.wrap(&SessionHooks::around_ddl, statement, text, [&]() -> Result<std::string> {
-            TRY(creation.run(job));
-            return tag;
-        }));
-        return {};
-    };
     if (session.is_sole_statement() && !session.in_transaction_block() &&
         session.transaction().isolation() == IsolationLevel::kReadCommitted &&
         !session.transaction().has_writes() && !session.catalog_state().has_temporary_schema()) {
         DurableJob job(session.storage(), tag, name, session.job_origin(), name);
-        TRY(run_to_commit(job, session, [&] { return run(job.shown()); }));
+        TRY(run_to_commit(job, session, [&] { return creation.run(job.shown(), true); }));
     } else {
-        TRY(run_as_job(tag, name, session.cancel_token(), run));
+        TRY(run_as_job(tag, name, session.cancel_token(),
+                       [&](Job& job) { return creation.run(job, false); }));
     }
     return tag;
 }
 
-Status resume_create_model(DurableJob& job, SessionContext& session, UtilityRunner& utilities) {
+Status resume_create_model(DurableJob& job, SessionContext& session, SessionFeatures& features,
+                           UtilityRunner& utilities) {
     const std::string text = job.stored().origin.statement;
     Parser parser;
     const std::vector<RawStatement> parsed =
@@ -212,10 +219,9 @@ Status resume_create_model(DurableJob& job, SessionContext& session, UtilityRunn
                      "cannot resume job: its text is not a single CREATE MODEL statement");
     const ScopedValue utility(session.frame().utility, &parsed[0]);
     const ScopedValue utility_text(session.frame().utility_text, std::string_view(text));
-    ModelCreation creation(parsed[0].statement->as<ast::CreateModelStatement>(), session,
-                           utilities);
+    ModelCreation creation(*parsed[0].statement, session, features, utilities);
     return run_to_commit(job, session, [&]() -> Status {
-        return TRY(creation.prepare()) ? creation.run(job.shown()) : Status();
+        return TRY(creation.prepare()) ? creation.run(job.shown(), true) : Status();
     });
 }
 

@@ -17,6 +17,7 @@ Result<std::string> execute_create_model(const ast::Statement& statement, std::s
                                          SessionFeatures& features, UtilityRunner& utilities);
 
 /// Runs the statement of a job again from its beginning, because the snapshot of its training rows is gone.
-Status resume_create_model(DurableJob& job, SessionContext& session, UtilityRunner& utilities);
+Status resume_create_model(DurableJob& job, SessionContext& session, SessionFeatures& features,
+                           UtilityRunner& utilities);
 
 }  // namespace aerolith::ml

@@ -1,7 +1,6 @@
 #include "session/feature.h"
 #include "ddl/access/authorize.h"
 #include "features/models/create_model.h"
-#include "features/models/model_format.h"
 #include "features/models/model_language.h"
 #include "features/models/predict.h"
 #include "functions/set/value_rows.h"
@@ -25,11 +24,12 @@ std::vector<Value> describe_model(const FunctionDescriptor& function, const Mode
                            text_array(features),
                            Value::int8(trained.training_rows),
                            Value::int8(trained.evaluation_rows)};
-    for (const std::string_view metric : kMetrics) {
-        const auto found = trained.quality.find(metric);
-        row.push_back(found == trained.quality.end()
-                          ? Value::null({type_oid::kFloat8})
-                          : Value::of({type_oid::kFloat8}, found->second));
+    auto next = trained.quality.begin();
+    for (const auto& [name, task] : kMetrics) {
+        const double value =
+            task == trained.type->task && next != trained.quality.end() ? *next++ : kMissing;
+        row.push_back(std::isnan(value) ? Value::null({type_oid::kFloat8})
+                                        : Value::of({type_oid::kFloat8}, value));
     }
     return row;
 }
@@ -62,7 +62,7 @@ constexpr auto kModelColumns = [] {
                                     {"evaluation_rows", type_oid::kInt8}};
     std::array<SetColumn, std::size(kFixed) + std::size(kMetrics)> all;
     auto next = std::ranges::copy(kFixed, all.begin()).out;
-    for (const std::string_view metric : kMetrics) *next++ = {metric, type_oid::kFloat8};
+    for (const auto& metric : kMetrics) *next++ = {metric.first, type_oid::kFloat8};
     return all;
 }();
 

@@ -2,9 +2,9 @@
 // has it.
 #include <algorithm>
 #include <numeric>
-#include <random>
 
 #include "features/models/training.h"
+#include "runtime/random.h"
 
 namespace aerolith::ml {
 namespace {
@@ -19,30 +19,24 @@ double squared_length(const std::vector<double>& centroid) {
 class SparseKMeans {
   public:
     SparseKMeans(const Training& training, const Model& trained)
-        : dimensions_(trained.dimensions()),
-          random_(static_cast<std::uint64_t>(training.options.seed)) {
-        const TrainingSet& set = training.set;
-        coordinates_.reserve(set.training_rows * set.stride);
-        for (std::size_t row = 0; row < set.training_rows; ++row, work_.add(set.stride)) {
-            trained.encode(set.row(row), coordinates_);
-            starts_.push_back(coordinates_.size());
-            double length = 0;
-            for (const Coordinate& each : point(row)) length += each.value * each.value;
-            squared_lengths_.push_back(length);
-        }
+        : set_(training.set), dimensions_(trained.dimensions()), random_(training.options.seed) {
+        squared_lengths_.resize(set_.training_rows);
+        for (std::size_t row = 0; row < set_.training_rows; ++row)
+            for (const Coordinate& each : set_.point(row))
+                squared_lengths_[row] += each.value * each.value;
     }
 
     /// Chooses each centroid as the best of a few points, which are drawn by their squared distance from the others.
     Centroids seed(std::size_t clusters, std::size_t count) {
         const auto candidates = 2 + static_cast<std::size_t>(std::log(clusters));
-        Centroids chosen{centroid_at(random_() % count)};
+        Centroids chosen{centroid_at(random_.below(count))};
         std::vector<double> nearest(count, HUGE_VAL), sums(count);
         shorten(nearest, chosen[0]);
         while (chosen.size() < clusters) {
             std::partial_sum(nearest.begin(), nearest.end(), sums.begin());
             std::pair best{HUGE_VAL, std::size_t{0}};
             for (std::size_t i = 0; i < candidates; ++i) {
-                const double drawn = sums.back() * std::ldexp(random_() >> 11, -53);
+                const double drawn = sums.back() * std::ldexp(random_.next() >> 11, -53);
                 const auto after = std::upper_bound(sums.begin(), sums.end() - 1, drawn);
                 const auto row = static_cast<std::size_t>(after - sums.begin());
                 std::vector<double> tried = nearest;
@@ -53,14 +47,12 @@ class SparseKMeans {
         return chosen;
     }
 
-    /// Moves each centroid to the mean of its points, until that hardly helps. Calls `report` before each iteration.
-    /// Returns the sum of the squared distances before the last move.
-    Result<double> converge(Centroids& centroids, std::size_t count, std::size_t max_iterations,
-                            const std::function<Status(std::size_t)>& report) {
+    /// Moves each centroid to the mean of its points, until that hardly helps. Returns the sum of the squared distances
+    /// before the last move.
+    double converge(Centroids& centroids, std::size_t count, std::size_t max_iterations) {
         constexpr double kMinProgress = 1e-5;
         double cost = HUGE_VAL;
         for (std::size_t iteration = 0; iteration < max_iterations; ++iteration) {
-            TRY(report(iteration));
             const double before = std::exchange(cost, move_to_means(centroids, count));
             if (before - cost <= kMinProgress * cost) break;
         }
@@ -68,19 +60,16 @@ class SparseKMeans {
     }
 
   private:
-    std::span<const Coordinate> point(std::size_t row) const {
-        return std::span(coordinates_).subspan(starts_[row], starts_[row + 1] - starts_[row]);
-    }
     std::vector<double> centroid_at(std::size_t row) const {
         std::vector<double> centroid(dimensions_);
-        for (const auto& [dimension, value] : point(row)) centroid[dimension] = value;
+        for (const auto& [dimension, value] : set_.point(row)) centroid[dimension] = value;
         return centroid;
     }
     /// `length` is the squared length of `centroid`.
     double squared_distance(std::size_t row, const std::vector<double>& centroid, double length) {
-        work_.add(1 + point(row).size());
-        return std::max(0.0,
-                        squared_lengths_[row] + length - 2 * dot_product(point(row), centroid));
+        const SparsePoint point = set_.point(row);
+        work_.add(1 + point.size());
+        return std::max(0.0, squared_lengths_[row] + length - 2 * dot_product(point, centroid));
     }
     /// Lowers the squared distances `nearest` to those from `centroid`, and returns their sum.
     double shorten(std::vector<double>& nearest, const std::vector<double>& centroid) {
@@ -100,7 +89,7 @@ class SparseKMeans {
             std::pair nearest{HUGE_VAL, std::size_t{0}};
             for (std::size_t k = 0; k < centroids.size(); ++k)
                 nearest = std::min(nearest, {squared_distance(row, centroids[k], lengths[k]), k});
-            for (const auto& [dimension, value] : point(row))
+            for (const auto& [dimension, value] : set_.point(row))
                 sums[nearest.second][dimension] += value;
             ++sizes[nearest.second];
             cost += nearest.first;
@@ -111,10 +100,9 @@ class SparseKMeans {
         return cost;
     }
 
+    const TrainingSet& set_;
     const std::size_t dimensions_;
-    std::mt19937_64 random_;
-    std::vector<Coordinate> coordinates_;
-    std::vector<std::size_t> starts_{0};
+    SeededRandom random_;
     std::vector<double> squared_lengths_;
     WorkCounter work_;
 };
@@ -124,35 +112,28 @@ class SparseKMeans {
 Status train_kmeans(const Training& training, Model& trained) {
     constexpr std::size_t kRestarts = 10, kMinSample = 10'000, kSamplePerCluster = 100;
     const std::size_t rows = training.set.training_rows;
-    auto clusters = static_cast<std::size_t>(training.options.num_clusters);
+    std::size_t clusters = training.options.num_clusters;
     if (clusters == 0)
         clusters = static_cast<std::size_t>(std::max(2L, std::lround(std::log10(rows))));
     if (clusters > rows)
         return error(SqlState::kDataException, "cannot form {} clusters from {} training rows",
                      clusters, rows);
-    const auto iterations = static_cast<std::size_t>(training.options.max_iterations);
-    const auto report_run = [&](std::size_t run) {
-        return [&, run](std::size_t iteration) {
-            return training.report(run * iterations + iteration, (kRestarts + 1) * iterations);
-        };
-    };
+    const std::size_t iterations = training.options.max_iterations;
 
     // The result depends on the seeding, so the best of several runs on a sample is continued on all rows.
     SparseKMeans means(training, trained);
     const std::size_t sample = std::min(rows, std::max(kMinSample, kSamplePerCluster * clusters));
-    double least = HUGE_VAL;
+    std::pair<double, Centroids> best{HUGE_VAL, {}};
     for (std::size_t run = 0; run < kRestarts; ++run) {
+        TRY(training.report(run, kRestarts + 1));
         Centroids centroids = means.seed(clusters, sample);
-        const double cost = TRY(means.converge(centroids, sample, iterations, report_run(run)));
-        if (run > 0 && cost >= least) continue;
-        least = cost;
-        trained.weights = std::move(centroids);
+        const double cost = means.converge(centroids, sample, iterations);
+        if (run == 0 || cost < best.first) best = {cost, std::move(centroids)};
     }
-    if (sample < rows)
-        TRY(means.converge(trained.weights, rows, iterations, report_run(kRestarts)));
-    std::ranges::sort(trained.weights);
-    for (const std::vector<double>& centroid : trained.weights)
-        trained.intercepts.push_back(-squared_length(centroid) / 2);
+    if (sample < rows) means.converge(best.second, rows, iterations);
+    std::ranges::sort(best.second);
+    for (const std::vector<double>& centroid : best.second)
+        trained.outputs.push_back({-squared_length(centroid) / 2, centroid});
     return {};
 }
 

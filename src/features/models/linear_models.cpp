@@ -19,45 +19,23 @@ struct Liblinear {
 /// needs only a small weight.
 constexpr double kConstantCoordinate = 100;
 
-/// The training rows in LIBLINEAR's format: dimensions from 1 on, and -1 after the last.
-class LinearProblem {
-  public:
-    LinearProblem(const TrainingSet& set, const Model& trained)
-        : targets(set.training_rows), dimensions_(static_cast<int>(trained.dimensions()) + 1) {
-        nodes_.reserve(set.training_rows * (set.stride + 2));  // so that the pointers stay valid
-        rows_.reserve(set.training_rows);
-        std::vector<Coordinate> point;
+/// The training rows in LIBLINEAR's format: dimensions from 1 to `constant`, and -1 after the last.
+struct LinearRows {
+    LinearRows(const TrainingSet& set, int constant) {
+        // The pointers to the rows must stay valid.
+        nodes.reserve(set.coordinates.size() + 2 * set.training_rows);
         WorkCounter work;
-        for (std::size_t row = 0; row < set.training_rows; ++row, work.add(set.stride)) {
-            rows_.push_back(nodes_.data() + nodes_.size());
-            point.clear();
-            trained.encode(set.row(row), point);
-            for (const auto& [dimension, value] : point)
-                nodes_.push_back({static_cast<int>(dimension) + 1, value});
-            nodes_.push_back({dimensions_, kConstantCoordinate});
-            nodes_.push_back({-1, 0});
+        for (std::size_t row = 0; row < set.training_rows; ++row) {
+            work.add(1 + set.point(row).size());
+            starts.push_back(nodes.data() + nodes.size());
+            for (const auto& [dimension, value] : set.point(row))
+                nodes.push_back({static_cast<int>(dimension) + 1, value});
+            nodes.insert(nodes.end(), {{constant, kConstantCoordinate}, {-1, 0}});
         }
     }
 
-    /// Improves `weights`, whose last element belongs to the constant, until `settings.eps` is met.
-    Status solve(const Liblinear& api, ::parameter settings, std::vector<double>& weights) {
-        constexpr double kSolverBytesPerRow = 64;
-        const ::problem rows{static_cast<int>(rows_.size()), dimensions_, targets.data(),
-                             rows_.data(), kConstantCoordinate};
-        settings.init_sol = weights.data();
-        ::model* solved = TRY(
-            call_library(kSolverBytesPerRow * rows.l, [&] { return api.train(&rows, &settings); }));
-        std::copy_n(solved->w, weights.size(), weights.begin());
-        api.free_and_destroy_model(&solved);
-        return {};
-    }
-
-    std::vector<double> targets;
-
-  private:
-    const int dimensions_;
-    std::vector<::feature_node> nodes_;
-    std::vector<::feature_node*> rows_;
+    std::vector<::feature_node> nodes;
+    std::vector<::feature_node*> starts;
 };
 
 }  // namespace
@@ -70,34 +48,40 @@ Status train_linear_model(const Training& training, Model& trained) {
 
     const TrainingSet& set = training.set;
     const bool is_regression = trained.type->task == Task::kRegression;
-    const double mean = is_regression ? set.label_moments.mean() : 0;
-    const double scale = is_regression ? set.label_moments.scale() : 1;
     // LIBLINEAR minimizes |w|^2 / 2 + C loss. Least squares is its support vector regression with p = 0.
-    constexpr double kMinPenalty = 1e-8;
-    const double penalty = std::max(training.options.l2_reg, kMinPenalty);
+    constexpr double kMinPenalty = 1e-8, kSolverBytesPerRow = 64;
+    // Separable classes need a penalty. One class against the rest needs larger weights than one against another.
+    const double usual = is_regression ? 0 : set.classes == 2 ? 1 : 0.05;
+    const double given = training.options.l2_reg;
+    const double penalty = std::max(std::isnan(given) ? usual : given, kMinPenalty);
     ::parameter settings{.solver_type = is_regression ? L2R_L2LOSS_SVR : L2R_LR,
                          .C = is_regression ? 0.5 / penalty : 1 / penalty};
     // A call cannot be interrupted, so each only shrinks the gradient by a further factor of 4, in few iterations.
     const std::size_t steps = is_regression ? 16 : 10, outputs = trained.supervised_outputs();
 
-    LinearProblem rows(set, trained);
+    const int dimensions = static_cast<int>(trained.dimensions()) + 1;
+    LinearRows rows(set, dimensions);
     for (std::size_t output = 0; output < outputs; ++output) {
-        const auto positive = static_cast<double>(outputs == 1 ? 1 : output);
-        for (std::size_t row = 0; row < set.training_rows; ++row)
-            rows.targets[row] = is_regression                 ? (set.labels[row] - mean) / scale
-                                : set.labels[row] == positive ? 1
-                                                              : -1;
+        std::vector<double> targets = set.targets(output);
+        // With classes other than -1 and 1, the sign of the weights would depend on the first row.
+        if (!is_regression) std::ranges::replace(targets, 0.0, -1.0);
         std::vector<double> weights(trained.dimensions() + 1);
+        const ::problem task{static_cast<int>(targets.size()), dimensions, targets.data(),
+                             rows.starts.data(), kConstantCoordinate};
+        settings.init_sol = weights.data();
         settings.eps = 1;
         for (std::size_t step = 0; step < steps; ++step) {
             TRY(training.report(output * steps + step, outputs * steps));
             settings.eps /= 4;
-            TRY(rows.solve(api, settings, weights));
+            ::model* solved = TRY(call_library(kSolverBytesPerRow * task.l,
+                                               [&] { return api.train(&task, &settings); }));
+            std::copy_n(solved->w, weights.size(), weights.begin());
+            api.free_and_destroy_model(&solved);
         }
-        for (double& weight : weights) weight *= scale;
-        trained.intercepts.push_back(mean + weights.back() * kConstantCoordinate);
+        for (double& weight : weights) weight *= set.label_moments.scale();
+        const double intercept = set.label_moments.mean() + weights.back() * kConstantCoordinate;
         weights.pop_back();
-        trained.weights.push_back(std::move(weights));
+        trained.outputs.push_back({intercept, std::move(weights)});
     }
     return {};
 }

@@ -55,10 +55,16 @@ Status ModelFeature::read(const VectorView& column, std::size_t row, double* out
         .hint("Replace infinite values, and those beyond 1e30, by NULL or by smaller ones.");
 }
 
-std::size_t Model::values() const {
-    std::size_t sum = 0;
-    for (const ModelFeature& feature : features) sum += feature.values();
-    return sum;
+void ModelFeature::encode(const double* read, std::uint32_t& next,
+                          std::vector<Coordinate>& point) const {
+    for (std::uint32_t i = 0; i < values(); ++i) {
+        if (std::isnan(read[i])) continue;
+        if (is_categorical())
+            point.push_back({next + static_cast<std::uint32_t>(read[i]), 1});
+        else
+            point.push_back({next + i, (read[i] - mean[i]) / scale[i]});
+    }
+    next += static_cast<std::uint32_t>(dimensions());
 }
 
 std::size_t Model::dimensions() const {
@@ -67,66 +73,48 @@ std::size_t Model::dimensions() const {
     return sum;
 }
 
-void Model::encode(const double* row, std::vector<Coordinate>& point) const {
-    std::uint32_t first = 0;
-    for (const ModelFeature& feature : features) {
-        for (std::uint32_t i = 0; i < feature.values(); ++i, ++row) {
-            if (std::isnan(*row)) continue;
-            if (feature.is_categorical())
-                point.push_back({first + static_cast<std::uint32_t>(*row), 1});
-            else
-                point.push_back({first + i, (*row - feature.mean[i]) / feature.scale[i]});
-        }
-        first += static_cast<std::uint32_t>(feature.dimensions());
-    }
-}
-
 Scorer::Scorer(const Model& model)
     : model_(model),
-      dense_(model.weights.empty() ? model.dimensions() : 0, kMissingCoordinate),
-      scores_(std::max(model.intercepts.size(), model.classes.size())) {}
+      dense_(model.dimensions(), kMissingCoordinate),
+      scores_(std::max(model.outputs.size(), model.classes.size())) {}
 
-std::span<const double> Scorer::scores(const double* row) {
-    point_.clear();
-    model_.encode(row, point_);
+std::span<const double> Scorer::scores(SparsePoint point) {
+    for (const auto& [dimension, value] : point) dense_[dimension] = static_cast<float>(value);
     scores_[0] = 0;
-    const std::span<double> outputs = std::span(scores_).last(model_.intercepts.size());
-    std::ranges::copy(model_.intercepts, outputs.begin());
-    for (std::size_t i = 0; i < model_.weights.size(); ++i)
-        outputs[i] += dot_product(point_, model_.weights[i]);
-    if (model_.weights.empty()) add_leaves(outputs);
-    work_.add(outputs.size() * (1 + point_.size()));
+    auto score = scores_.end() - std::ssize(model_.outputs);
+    for (const auto& [intercept, weights, trees] : model_.outputs) {
+        double sum = intercept + (weights.empty() ? 0 : dot_product(point, weights));
+        for (const DecisionTree& tree : trees) sum += leaf_of(tree);
+        *score++ = sum;
+        work_.add(1 + point.size());
+    }
+    for (const Coordinate& each : point) dense_[each.dimension] = kMissingCoordinate;
     return scores_;
 }
 
-void Scorer::add_leaves(std::span<double> outputs) {
-    for (const auto& [dimension, value] : point_) dense_[dimension] = static_cast<float>(value);
-    std::size_t output = 0, steps = 0;
-    for (const std::vector<TreeNode>& tree : model_.trees) {
-        const TreeNode* node = tree.data();
-        for (; node->left != 0; ++steps) {
-            // The comparison is unpredictable, so this avoids branches.
-            const float x = dense_[node->dimension];
-            const unsigned right = unsigned{x >= node->value} |
-                                   (unsigned{std::isnan(x)} & unsigned{node->missing_goes_right});
-            node = &tree[node->left + right];
-        }
-        outputs[output] += node->value;
-        if (++output == outputs.size()) output = 0;
+float Scorer::leaf_of(const DecisionTree& tree) {
+    const TreeNode* node = tree.data();
+    std::size_t steps = 1;
+    for (; node->left != 0; ++steps) {
+        // The comparison is unpredictable, so this avoids branches.
+        const float x = dense_[node->dimension];
+        const unsigned right = unsigned{x >= node->value} |
+                               (unsigned{std::isnan(x)} & unsigned{node->missing_goes_right});
+        node = &tree[node->left + right];
     }
-    for (const Coordinate& each : point_) dense_[each.dimension] = kMissingCoordinate;
-    work_.add(steps + model_.trees.size());
+    work_.add(steps);
+    return node->value;
 }
 
-std::size_t Scorer::best(const double* row) {
-    const std::span<const double> all = scores(row);
+std::size_t Scorer::best(SparsePoint point) {
+    const std::span<const double> all = scores(point);
     return static_cast<std::size_t>(std::ranges::max_element(all) - all.begin());
 }
 
-std::span<const double> Scorer::probabilities(const double* row) {
-    scores(row);
+std::span<const double> Scorer::probabilities(SparsePoint point) {
+    scores(point);
     // One class against the rest: the logistic functions are normalized, so the softmax needs their logarithms.
-    if (model_.type->algorithm == Algorithm::kLinear && scores_.size() > 2)
+    if (scores_.size() > 2)
         for (double& score : scores_)
             score = std::min(score, 0.0) - std::log1p(std::exp(-std::abs(score)));
     const double greatest = std::ranges::max(scores_);

@@ -1,6 +1,5 @@
 #include "features/models/model_language.h"
 
-#include "catalog/catalog_memory.h"
 #include "catalog/routine.h"
 #include "features/models/model_format.h"
 
@@ -14,8 +13,7 @@ class ModelBody final : public RoutineBody {
           choices_(std::move(choices)),
           class_argument_{"class", type_oid::kText, trained.classes},
           result_(function.result),
-          is_strict_(function.strict),
-          charge_(function.owner, std::ssize(function.body)) {}
+          is_strict_(function.strict) {}
 
     Status evaluate(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                     Vector& out) const override {
@@ -25,7 +23,8 @@ class ModelBody final : public RoutineBody {
             return Error(SqlState::kDatatypeMismatch, "a model was called with the wrong types");
         std::vector<VectorView> columns;
         for (const Vector& argument : arguments) columns.push_back(argument.view());
-        std::vector<double> input(trained.values());
+        std::vector<double> values(1 + trained.dimensions());
+        std::vector<Coordinate> point;
         Scorer scorer(trained);
         for (std::size_t row = 0; row < count; ++row) {
             const auto is_null = [&](const VectorView& column) { return column.is_null(row); };
@@ -34,16 +33,18 @@ class ModelBody final : public RoutineBody {
                 out.set_null(row);
                 continue;
             }
-            double* next = input.data();
-            for (std::size_t i = 0; i < features.size(); next += features[i++].values())
-                TRY(features[i].read(columns[i], row, next));
+            point.clear();
+            for (std::uint32_t i = 0, dimension = 0; i < features.size(); ++i) {
+                TRY(features[i].read(columns[i], row, values.data()));
+                features[i].encode(values.data(), dimension, point);
+            }
             if (is_probability) {
                 const std::size_t wanted = TRY(class_at(columns.back(), row));
-                out.data<double>()[row] = scorer.probabilities(input.data())[wanted];
+                out.data<double>()[row] = scorer.probabilities(point)[wanted];
             } else if (choices_.empty()) {
-                out.data<double>()[row] = scorer.scores(input.data())[0];
+                out.data<double>()[row] = scorer.scores(point)[0];
             } else {
-                out.set_value(row, choices_[scorer.best(input.data())]);
+                out.set_value(row, choices_[scorer.best(point)]);
             }
         }
         return {};
@@ -75,24 +76,15 @@ class ModelBody final : public RoutineBody {
     const ModelFeature class_argument_;
     const Oid result_;
     const bool is_strict_;
-    const CatalogCharge charge_;
 };
 
-Result<std::vector<ModelFeature>> features_of(const FunctionDescriptor& function) {
-    constexpr Oid kTypes[] = {type_oid::kFloat8, type_oid::kBool, type_oid::kText,
-                              type_oid::kFloat8Array};
-    std::vector<ModelFeature> features;
-    for (const FunctionParameter& parameter : function.parameters) {
-        if (parameter.mode != 'i' || parameter.name.empty() || parameter.default_value ||
-            std::ranges::count(kTypes, parameter.type) == 0)
-            return invalid_model(
-                "Each parameter must be a named input without a default, of type double precision, "
-                "double precision[], boolean or text.");
-        features.push_back({parameter.name, parameter.type});
-    }
-    if (function.kind != 'f' || function.returns_set || features.empty())
-        return invalid_model("A model must be a function with parameters that returns one value.");
-    return features;
+bool takes_features(const FunctionDescriptor& function, const Model& trained) {
+    const auto is_feature = [](const FunctionParameter& parameter, const ModelFeature& feature) {
+        return parameter.mode == 'i' && !parameter.default_value && !parameter.name.empty() &&
+               parameter.name == feature.name && parameter.type == feature.type;
+    };
+    return function.kind == 'f' && !function.returns_set && !trained.features.empty() &&
+           std::ranges::equal(function.parameters, trained.features, is_feature);
 }
 
 Result<std::vector<Value>> choices_of(const Model& trained, Oid result) {
@@ -107,13 +99,15 @@ Result<std::vector<Value>> choices_of(const Model& trained, Oid result) {
         if (!value.ok()) return invalid_model("A class is not a value of the result type.");
         choices.push_back(std::move(*value));
     }
-    for (std::int32_t k = 1; task == Task::kClustering && k <= std::ssize(trained.intercepts); ++k)
+    for (std::int32_t k = 1; task == Task::kClustering && k <= std::ssize(trained.outputs); ++k)
         choices.push_back(Value::int4(k));
     return choices;
 }
 
 Result<std::shared_ptr<const RoutineBody>> load_model_body(const FunctionDescriptor& function) {
-    Model trained = TRY(parse_model(function.body, TRY(features_of(function))));
+    Model trained = TRY(parse_model(function.body));
+    if (!takes_features(function, trained))
+        return invalid_model("The function must take the model's features, and return one value.");
     std::vector<Value> choices = TRY(choices_of(trained, function.result));
     return std::make_shared<const ModelBody>(std::move(trained), std::move(choices), function);
 }

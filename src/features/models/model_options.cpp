@@ -3,10 +3,10 @@
 #include <fmt/ranges.h>
 
 #include <boost/algorithm/string/case_conv.hpp>
-#include <charconv>
 #include <set>
 
-#include "types/boolean/boolean.h"
+#include "common/number_spelling.h"
+#include "ddl/objects/definitions.h"
 
 namespace aerolith::ml {
 namespace {
@@ -16,17 +16,15 @@ class ModelOptionReader {
   public:
     explicit ModelOptionReader(ast::List<ast::Option> written) : written_(written) {}
 
-    /// Leaves `value` unchanged if the option is absent, as do the other methods. Accepts a list of one name.
+    /// Leaves `value` unchanged if the option is absent, as does number(). Accepts a list of one name.
     Status text(std::string_view name, std::string& value) {
-        using Kind = ast::Option::Type;
-        const ast::Option* option = take(name);
-        if (!option) return {};
-        if (option->type == Kind::kName && option->names.size() != 1)
+        taken_.insert(name);
+        const auto option = std::ranges::find(written_, name, &ast::Option::name);
+        if (option == written_.end()) return {};
+        if (option->names.size() > 1)
             return not_supported(fmt::format("more than one value of \"{}\"", name),
                                  option->location);
-        value = option->type == Kind::kInteger ? std::to_string(option->integer)
-                : option->type == Kind::kName  ? std::string(option->names[0].name)
-                                               : std::string(option->text);
+        value = TRY(option_value(*option));
         return value.empty() ? Status(invalid(name, "It must not be empty.")) : Status();
     }
     template <class T>
@@ -35,20 +33,12 @@ class ModelOptionReader {
         std::string written;
         TRY(text(name, written));
         if (written.empty()) return {};
-        const char* end = written.data() + written.size();
-        const auto [rest, problem] = std::from_chars(written.c_str(), end, value);
-        if (problem == std::errc() && rest == end && value >= min && value <= max) return {};
+        const std::optional<T> parsed = exact_number<T>(written);
+        value = parsed.value_or(value);
+        if (parsed && value >= min && value <= max) return {};
         return invalid(name,
                        fmt::format("It must be {} from {} to {}.",
                                    std::is_integral_v<T> ? "an integer" : "a number", min, max));
-    }
-    Status boolean(std::string_view name, bool& value) {
-        std::string written = value ? "true" : "false";
-        TRY(text(name, written));
-        const std::optional<bool> truth = parse_boolean_word(written);
-        if (!truth) return invalid(name, "It must be true or false.");
-        value = *truth;
-        return {};
     }
     /// Fails if an option is repeated or has not been read.
     Status finish(const ModelType& type) const {
@@ -71,12 +61,6 @@ class ModelOptionReader {
     }
 
   private:
-    const ast::Option* take(std::string_view name) {
-        taken_.insert(name);
-        const auto found = std::ranges::find(written_, name, &ast::Option::name);
-        return found == written_.end() ? nullptr : &*found;
-    }
-
     const ast::List<ast::Option> written_;
     std::set<std::string_view> taken_;
 };
@@ -93,21 +77,18 @@ Result<const ModelType*> read_model_type(ModelOptionReader& reader) {
 }
 
 Status read_split(ModelOptionReader& reader, ModelOptions& options) {
-    using Split = ModelOptions::Split;
     std::string method = "auto_split";
     TRY(reader.text("data_split_method", method));
     boost::to_lower(method);
     if (method == "custom") {
-        options.split = Split::kCustom;
         TRY(reader.text("data_split_col", options.split_column));
         if (options.split_column.empty())
             return Error(SqlState::kInvalidParameterValue, "option \"data_split_col\" is required");
     } else if (method == "no_split") {
-        options.split = Split::kNone;
-    } else if (method == "random") {
-        options.split = Split::kRandom;
+        options.evaluation_fraction = 0;
+    } else if (method == "random" || method == "auto_split") {
         TRY(reader.number("data_split_eval_fraction", options.evaluation_fraction, 0, 1));
-    } else if (method != "auto_split") {
+    } else {
         return not_supported(fmt::format("data_split_method \"{}\"", method))
             .hint("Use auto_split, random, custom or no_split.");
     }
@@ -120,23 +101,13 @@ Status read_hyperparameters(ModelOptionReader& reader, ModelOptions& options) {
     const auto [name, algorithm, task] = *options.type;
     if (algorithm != Algorithm::kLinear)
         TRY(reader.number("max_iterations", options.max_iterations, 1, kMaxIterations));
-    if (algorithm == Algorithm::kKMeans) {
-        TRY(reader.number("num_clusters", options.num_clusters, 2, static_cast<int>(kMaxClasses)));
-        return reader.boolean("standardize_features", options.standardize_features);
-    }
-    // Without a penalty, the weights of separable classes would grow without bound.
-    options.l2_reg = algorithm == Algorithm::kBoostedTrees ? 1
-                     : task == Task::kRegression           ? 0
-                                                           : 0.1;
+    if (algorithm == Algorithm::kKMeans)
+        return reader.number("num_clusters", options.num_clusters, 2, kMaxClasses);
     TRY(reader.number("l2_reg", options.l2_reg, 0, kMaxPenalty));
     if (algorithm == Algorithm::kLinear) return {};
-    TRY(reader.number("l1_reg", options.l1_reg, 0, kMaxPenalty));
     TRY(reader.number("learn_rate", options.learn_rate, kMinRate, 1));
     TRY(reader.number("max_tree_depth", options.max_tree_depth, 1, kMaxDepth));
-    TRY(reader.number("min_tree_child_weight", options.min_tree_child_weight, 0, kMaxPenalty));
-    TRY(reader.number("min_split_loss", options.min_split_loss, 0, kMaxPenalty));
-    TRY(reader.number("subsample", options.subsample, kMinRate, 1));
-    return reader.number("colsample_bytree", options.colsample_bytree, kMinRate, 1);
+    return reader.number("min_tree_child_weight", options.min_tree_child_weight, 0, kMaxPenalty);
 }
 
 }  // namespace

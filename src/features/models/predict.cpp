@@ -20,8 +20,7 @@ std::optional<std::string_view> written_model_name(const ast::FunctionArgument& 
         cast && cast->type->name.base() == "text")
         value = cast->operand;
     const auto* constant = value->try_as<ast::Constant>();
-    if (!constant || constant->type != ast::Constant::Type::kString || !argument.name.empty())
-        return std::nullopt;
+    if (!constant || constant->type != ast::Constant::Type::kString) return std::nullopt;
     return constant->text;
 }
 
@@ -40,6 +39,9 @@ class PredictionBinder {
                          call_.name.base())
                 .at(call_.location);
         const FunctionDescriptor& function = routine_->descriptor;
+        if (has_named_arguments(call_))
+            return not_supported("a named argument of a prediction", call_.location)
+                .hint("Pass the features in order, or call the model like a function.");
         TRY(context_.uses.use_routine(*routine_));
         context_.symbols.note_use({function.oid});
         if (call_.name.base() != "predict") return bind_probability();
@@ -94,7 +96,6 @@ class PredictionBinder {
             return error(SqlState::kWrongObjectType, "model \"{}\" does not predict classes",
                          function.name)
                 .at(call_.location);
-        if (!call_.arguments[1].name.empty()) return wrong_arguments();
         ExprPtr wanted = TRY(bind_as(*call_.arguments[1].value, {"class", function.result}));
         std::vector<ExprPtr> arguments = TRY(bind_features(call_.arguments.subspan(2)));
         if (!context_.recorder.is_on()) {
@@ -116,7 +117,7 @@ class PredictionBinder {
         std::vector<ExprPtr> arguments(features.size());
         const auto* row =
             written.size() == 1 ? written[0].value->try_as<ast::ColumnRef>() : nullptr;
-        if (row && row->star && written[0].name.empty()) {
+        if (row && row->star) {
             std::vector<std::string_view> parts(row->parts.begin(), row->parts.end());
             parts.emplace_back();
             ast::ColumnRef column = *row;
@@ -128,14 +129,17 @@ class PredictionBinder {
             }
             return arguments;
         }
-        TRY(written_argument_names(call_));
-        std::vector<std::string_view> names;
-        for (const ast::FunctionArgument& argument : written) names.push_back(argument.name);
-        const auto positions = match_argument_names(names, routine_->descriptor.oid,
-                                                    routine_->scalar.signature, routine_.get());
-        if (!positions) return wrong_arguments();
-        for (std::size_t i = 0; i < written.size(); ++i)
-            arguments[(*positions)[i]] = TRY(bind_as(*written[i].value, features[(*positions)[i]]));
+        if (written.size() != features.size()) {
+            std::vector<std::string_view> names;
+            for (const FunctionParameter& each : features) names.push_back(each.name);
+            return error(SqlState::kUndefinedFunction, "the arguments do not match model \"{}\"",
+                         routine_->descriptor.name)
+                .hint(fmt::format("Pass the features ({}) in this order, or as table.*.",
+                                  fmt::join(names, ", ")))
+                .at(call_.location);
+        }
+        for (std::size_t i = 0; i < features.size(); ++i)
+            arguments[i] = TRY(bind_as(*written[i].value, features[i]));
         return arguments;
     }
 
@@ -150,17 +154,6 @@ class PredictionBinder {
                 .at(written.location);
         return context_.coercer.coerce(std::move(value), {parameter.type},
                                        CastContext::kAssignment);
-    }
-
-    Error wrong_arguments() const {
-        std::vector<std::string_view> names;
-        for (const FunctionParameter& each : routine_->descriptor.parameters)
-            names.push_back(each.name);
-        return error(SqlState::kUndefinedFunction, "the arguments do not match model \"{}\"",
-                     routine_->descriptor.name)
-            .hint(fmt::format("Pass the features ({}) in this order, by name, or as table.*.",
-                              fmt::join(names, ", ")))
-            .at(call_.location);
     }
 
     BindContext& context_;

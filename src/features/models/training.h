@@ -15,7 +15,7 @@ struct Training {
     std::function<Status(std::size_t done, std::size_t total)> report;
 };
 
-/// Sets the intercepts, and the weights or trees, of a model that TrainingSetBuilder::finish() has prepared. Fail with
+/// Sets the outputs of a model that TrainingSetBuilder::finish() has prepared. Fail with
 /// 58P01 if their library is not installed.
 Status train_linear_model(const Training& training, Model& model);
 Status train_boosted_trees(const Training& training, Model& model);

@@ -21,7 +21,8 @@ Oid feature_type_for(Type type) {
     if (is_number(info.oid)) return type_oid::kFloat8;
     if (info.oid == type_oid::kBool) return type_oid::kBool;
     if (info.category == 'S' || info.kind == 'e') return type_oid::kText;
-    return info.is_array() && is_number(info.element) ? type_oid::kFloat8Array : kInvalidOid;
+    return info.is_array() && is_number(base_type({info.element}).oid) ? type_oid::kFloat8Array
+                                                                       : kInvalidOid;
 }
 
 Error unusable_column(const ResultField& field, std::string_view role, std::string hint) {

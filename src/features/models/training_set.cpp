@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <bit>
-#include <random>
 
+#include "runtime/random.h"
 #include "types/array/array.h"
 
 namespace aerolith::ml {
@@ -17,11 +17,8 @@ Error too_many_dimensions(std::string_view column) {
             "combine rare values.");
 }
 
-/// The finalizer of SplitMix64 (Steele, Lea and Flood, 2014).
-std::uint64_t scramble_bits(std::uint64_t bits) {
-    bits = (bits ^ (bits >> 30)) * 0xbf58476d1ce4e5b9;
-    bits = (bits ^ (bits >> 27)) * 0x94d049bb133111eb;
-    return bits ^ (bits >> 31);
+void add_to_row_hash(std::uint64_t& hash, std::uint64_t bits) {
+    hash = SeededRandom(hash + bits).next();
 }
 
 Status check_classes(const Model& model) {
@@ -37,6 +34,15 @@ Status check_classes(const Model& model) {
 
 }  // namespace
 
+std::vector<double> TrainingSet::targets(std::size_t output) const {
+    const auto positive = static_cast<double>(classes == 2 ? 1 : output);
+    std::vector<double> all(labels.data(), labels.data() + training_rows);
+    for (double& label : all)
+        label = classes > 0 ? label == positive
+                            : (label - label_moments.mean()) / label_moments.scale();
+    return all;
+}
+
 TrainingSetBuilder::TrainingSetBuilder(std::vector<ModelFeature> columns,
                                        const ModelOptions& options)
     : options_(options),
@@ -49,12 +55,13 @@ TrainingSetBuilder::TrainingSetBuilder(std::vector<ModelFeature> columns,
 }
 
 Status TrainingSetBuilder::add(const Chunk& rows) {
+    const std::size_t earlier = hashes_.size();
+    hashes_.resize(earlier + rows.size);
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         const VectorView view = rows.columns[i].view();
         for (std::size_t row = 0; row < rows.size; ++row)
-            TRY(add_value(columns_[i], view, row, rows_ + row));
+            TRY(add_value(columns_[i], view, row, earlier + row));
     }
-    rows_ += rows.size;
     return {};
 }
 
@@ -68,6 +75,7 @@ Status TrainingSetBuilder::add_value(Column& column, const VectorView& view, std
             found = column.codes.emplace(text, column.codes.size()).first;
         if (column.codes.size() > kMaxDimensions) return too_many_dimensions(feature.name);
         column.values.push_back(static_cast<double>(found->second));
+        add_to_row_hash(hashes_[earlier], std::hash<std::string_view>()(text));
         work_.add(1 + text.size());
         return {};
     }
@@ -83,74 +91,52 @@ Status TrainingSetBuilder::add_value(Column& column, const VectorView& view, std
     const std::size_t size = feature.values();
     column.values.resize((earlier + 1) * size, kMissing);
     work_.add(1 + size);
-    return feature.read(view, row, column.values.data() + earlier * size);
-}
-
-void TrainingSetBuilder::sort_categories(Column& column) {
-    std::vector<double> ranks(column.codes.size());
-    for (const auto& [text, code] : column.codes) {
-        ranks[code] = static_cast<double>(column.feature.categories.size());
-        column.feature.categories.push_back(text);
-    }
-    column.codes.clear();
-    for (double& value : column.values) {
-        if (!std::isnan(value)) value = ranks[static_cast<std::size_t>(value)];
-        work_.add();
-    }
+    const std::span<double> values = std::span(column.values).last(size);
+    TRY(feature.read(view, row, values.data()));
+    // The size of a NULL array is not yet known, so any NULL counts as one value.
+    if (view.is_null(row))
+        add_to_row_hash(hashes_[earlier], 1);
+    else
+        for (const double x : values)
+            add_to_row_hash(hashes_[earlier], std::bit_cast<std::uint64_t>(x));
+    return {};
 }
 
 /// The order of a scan depends on the shards, so the rows are first sorted by a hash of their values. Equal rows are then
 /// adjacent, and the shuffle spreads them over both sides of the split.
 std::vector<std::size_t> TrainingSetBuilder::shuffled_rows() {
-    std::vector<std::pair<std::uint64_t, std::size_t>> keyed;
-    keyed.reserve(rows_);
-    for (std::size_t row = 0; row < rows_; ++row) {
-        if (!options_.label.empty() && std::isnan(columns_[features_].values[row])) continue;
-        std::uint64_t hash = 1;
-        for (const Column& column : columns_) {
-            const std::size_t size = column.feature.values();
-            for (const double value : std::span(column.values).subspan(row * size, size))
-                hash = scramble_bits(hash + std::bit_cast<std::uint64_t>(value) + 1);
-            work_.add(1 + size);
-        }
-        keyed.emplace_back(hash, row);
-    }
-    std::ranges::sort(keyed, work_.counting(std::less()));
-    std::mt19937_64 random(static_cast<std::uint64_t>(options_.seed));
-    std::vector<std::size_t> order(keyed.size());
-    for (std::size_t i = 0; i < order.size(); ++i, work_.add()) {
-        order[i] = keyed[i].second;
-        std::swap(order[i], order[random() % (i + 1)]);
-    }
+    std::vector<std::size_t> order;
+    for (std::size_t row = 0; row < hashes_.size(); ++row, work_.add())
+        if (options_.label.empty() || !std::isnan(columns_[features_].values[row]))
+            order.push_back(row);
+    std::ranges::sort(order, work_.counting(std::less()),
+                      [&](std::size_t row) { return hashes_[row]; });
+    SeededRandom random(options_.seed);
+    for (std::size_t i = 0; i < order.size(); ++i, work_.add())
+        std::swap(order[i], order[random.below(i + 1)]);
     return order;
 }
 
 std::size_t TrainingSetBuilder::split(std::vector<std::size_t>& order) const {
-    using Split = ModelOptions::Split;
-    constexpr std::size_t kMaxAutomaticRows = 10'000;
-    if (options_.split == Split::kNone) return order.size();
-    if (options_.split == Split::kCustom) {
+    if (!options_.split_column.empty()) {
         const auto trains = [&](std::size_t row) { return columns_.back().values[row] == 0; };
         return order.size() - std::ranges::partition(order, trains).size();
     }
-    const auto held_out = static_cast<std::size_t>(
-        std::round(options_.evaluation_fraction * static_cast<double>(order.size())));
-    return order.size() -
-           (options_.split == Split::kAuto ? std::min(held_out, kMaxAutomaticRows) : held_out);
+    const double held_out = options_.evaluation_fraction * static_cast<double>(order.size());
+    return order.size() - static_cast<std::size_t>(std::round(held_out));
 }
 
 void TrainingSetBuilder::keep_categories(Column& column, std::span<const std::size_t> training) {
-    std::vector<std::string> all = std::exchange(column.feature.categories, {});
-    std::vector<double> kept(all.size(), kMissing);
+    std::vector<double> kept(column.codes.size(), kMissing);
     for (const std::size_t row : training) {
-        if (const double rank = column.values[row]; !std::isnan(rank))
-            kept[static_cast<std::size_t>(rank)] = 0;
+        if (const double code = column.values[row]; !std::isnan(code))
+            kept[static_cast<std::size_t>(code)] = 0;
         work_.add();
     }
-    for (std::size_t rank = 0; rank < all.size(); ++rank) {
-        if (std::isnan(kept[rank])) continue;
-        kept[rank] = static_cast<double>(column.feature.categories.size());
-        column.feature.categories.push_back(std::move(all[rank]));
+    for (const auto& [text, code] : column.codes) {
+        if (std::isnan(kept[code])) continue;
+        kept[code] = static_cast<double>(column.feature.categories.size());
+        column.feature.categories.push_back(text);
     }
     for (double& value : column.values) {
         if (!std::isnan(value)) value = kept[static_cast<std::size_t>(value)];
@@ -171,13 +157,11 @@ void TrainingSetBuilder::choose_scales(Column& column, std::span<const std::size
     }
     for (std::size_t i = 0; i < size; ++i) {
         feature.mean[i] = moments[i].mean();
-        if (options_.standardize_features) feature.scale[i] = moments[i].scale();
+        feature.scale[i] = moments[i].scale();
     }
 }
 
 Result<TrainingSet> TrainingSetBuilder::finish(Model& model) && {
-    for (Column& column : columns_)
-        if (column.feature.is_categorical()) sort_categories(column);
     std::vector<std::size_t> order = shuffled_rows();
     TrainingSet set{.training_rows = split(order), .all_rows = order.size()};
     if (set.training_rows == 0)
@@ -200,33 +184,36 @@ Result<TrainingSet> TrainingSetBuilder::finish(Model& model) && {
         model.features.push_back(column.feature);
         if (model.dimensions() > kMaxDimensions) return too_many_dimensions(column.feature.name);
     }
-    if (model.dimensions() == 0)
-        return Error(SqlState::kDataException, "all features are NULL in all training rows");
     if (!options_.label.empty()) {
         Column& label = columns_[features_];
         if (label.feature.is_categorical()) {
             keep_categories(label, training);
             model.classes = std::move(label.feature.categories);
+            set.classes = model.classes.size();
             TRY(check_classes(model));
         }
         set.labels.reserve(order.size());
         for (const std::size_t row : order) {
-            if (set.labels.size() < set.training_rows) set.label_moments.add(label.values[row]);
+            if (set.classes == 0 && set.labels.size() < set.training_rows)
+                set.label_moments.add(label.values[row]);
             set.labels.push_back(label.values[row]);
             work_.add();
         }
     }
 
-    set.stride = model.values();
-    set.inputs.reserve(set.stride * order.size());
+    std::size_t values = 0;
+    for (const Column& column : columns_) values += column.values.size();
+    set.coordinates.reserve(values);
     for (const std::size_t row : order) {
-        for (const Column& column : std::span(columns_).first(features_)) {
-            const std::size_t size = column.feature.values();
-            const double* first = column.values.data() + row * size;
-            set.inputs.insert(set.inputs.end(), first, first + size);
+        std::uint32_t dimension = 0;
+        for (const auto& [feature, read, codes] : std::span(columns_).first(features_)) {
+            feature.encode(read.data() + row * feature.values(), dimension, set.coordinates);
+            work_.add(feature.values());
         }
-        work_.add(set.stride);
+        set.starts.push_back(set.coordinates.size());
     }
+    if (set.starts[set.training_rows] == 0)
+        return Error(SqlState::kDataException, "all features are NULL in all training rows");
     columns_.clear();
     return set;
 }

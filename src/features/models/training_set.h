@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+
 #include "features/models/model_options.h"
 
 namespace aerolith::ml {
@@ -22,16 +24,21 @@ class Moments {
     double count_ = 0, mean_ = 0, squares_ = 0;
 };
 
-/// The input rows of a model, in random order: first those for training, then the held-out ones.
+/// The rows of a model, in random order: first those for training, then the held-out ones.
 struct TrainingSet {
     std::size_t training_rows = 0, all_rows = 0;
-    std::size_t stride = 0;  ///< Model::values()
-    std::vector<double> inputs;
+    std::size_t classes = 0;
+    std::vector<Coordinate> coordinates;
+    std::vector<std::uint64_t> starts{0};  ///< of each row in `coordinates`, and their end
     /// For each row, the number to predict or the position of its class. A held-out row can have the class kMissing.
     std::vector<double> labels;
-    Moments label_moments;  ///< of the training rows of a regression
+    Moments label_moments;  ///< of the training rows of a regression; otherwise empty
 
-    const double* row(std::size_t at) const { return inputs.data() + at * stride; }
+    SparsePoint point(std::size_t row) const {
+        return std::span(coordinates).subspan(starts[row], starts[row + 1] - starts[row]);
+    }
+    /// Returns what an output is to learn for each training row: the standardized label, or whether the row has its class.
+    std::vector<double> targets(std::size_t output) const;
 };
 
 /// Collects the result of a training query in memory. Contains stop points.
@@ -56,7 +63,6 @@ class TrainingSetBuilder {
     };
 
     Status add_value(Column& column, const VectorView& view, std::size_t row, std::size_t earlier);
-    void sort_categories(Column& column);
     std::vector<std::size_t> shuffled_rows();
     /// Moves the held-out rows to the end of `order`, and returns the number of the others.
     std::size_t split(std::vector<std::size_t>& order) const;
@@ -65,8 +71,8 @@ class TrainingSetBuilder {
 
     const ModelOptions& options_;
     std::vector<Column> columns_;
-    const std::size_t features_;  // the label follows them
-    std::size_t rows_ = 0;
+    const std::size_t features_;         // the label follows them
+    std::vector<std::uint64_t> hashes_;  // of the values of each row
     WorkCounter work_;
 };
 

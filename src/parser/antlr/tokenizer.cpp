@@ -15,6 +15,32 @@ bool is_space(char c) {
     return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f';
 }
 
+/// Returns 0A000 if the unexpected token at `index` belongs to syntax for models that only BigQuery or Redshift have.
+std::optional<Error> refuse_model_syntax(std::string_view text, std::span<const SqlToken> tokens,
+                                         std::size_t index) {
+    const auto has = [&](std::size_t back, std::string_view word) {
+        return back <= index && is_spelled(text, tokens[index - back], word);
+    };
+    const auto location = static_cast<int>(tokens[index].begin);
+    if (has(0, "(") && (has(1, "hparam_range") || has(1, "hparam_candidates")))
+        return not_supported("hyperparameter tuning", location);
+    constexpr std::size_t kMaxNameTokens = 8;  // `project.dataset.name`
+    for (std::size_t back = 1; back <= kMaxNameTokens; ++back) {
+        if (!has(back, "model")) continue;
+        if (has(0, "from") && has(back + 1, "create"))
+            return not_supported("CREATE MODEL ... FROM", location)
+                .hint("Use CREATE MODEL name OPTIONS (model_type = ...) AS query.");
+        if (has(back + 4, "ml") && has(back + 3, ".") && has(back + 1, "(") &&
+            !has(back - 1, ",") && !has(back - 1, ")")) {
+            const SqlToken& name = tokens[index - back - 2];
+            return not_supported(fmt::format("ML.{}", text.substr(name.begin, name.length)),
+                                 location)
+                .hint("Use predict('model', table.*), and the view aerolith.models.");
+        }
+    }
+    return std::nullopt;
+}
+
 bool fits_int4(std::string_view digits) {
     const std::optional<std::string> plain = plain_decimal(digits);
     if (plain) digits = *plain;
@@ -111,6 +137,8 @@ Error Tokenizer::unexpected(std::uint32_t index) {
     if (const std::string_view clause = unsupported_graph_clause(text_, tokens_, index);
         !clause.empty())
         return not_supported(clause, static_cast<int>(tokens_[index].begin));
+    if (std::optional<Error> refusal = refuse_model_syntax(text_, tokens_, index))
+        return *std::move(refusal);
     return syntax_error_at(text_, tokens_[index]);
 }
 

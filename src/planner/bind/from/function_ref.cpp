@@ -13,6 +13,7 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/resolve.h"
+#include "planner/call_macro.h"
 #include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -115,6 +116,11 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
                                            Scope& scope, Oid& row_type) {
     SetFunctionItem item;
     const auto* function = call.try_as<ast::FunctionCall>();
+    // A macro returns one value, and its arguments need not fit any function.
+    for (const CallMacro& macro : call_macros())
+        if (function && macro.name == function->name.base() &&
+            TRY(macro.bind(context, *function, scope, ExprPlace::kFunctionInFrom)))
+            function = nullptr;
     if (function && !function->over && !function->filter) {
         if (const auto kept = context.parameters.without_void(function->arguments);
             kept.size() < function->arguments.size()) {
