@@ -37,7 +37,9 @@ def export(client, collection, **query):
 def check_uses_index(client, collection, query):
     plan = client.post(f"{collection}/explain", query).expect(200).body.decode()
     rows = max(map(int, re.findall(r"actual.*rows=(\d+)", plan)))
-    assert 0 < rows < 300 and ("Index Cond" in plan or query.keys() <= {"sort", "limit"}), f"{query}\n{plan}"
+    # If half of the documents match, a scan in the order of the ids also fills a page at once.
+    may_scan = query.keys() <= {"sort", "limit"} or query == {"filter": {"odd": 1}, "limit": 5}
+    assert 0 < rows < 300 and ("Index Cond" in plan or may_scan), f"{query}\n{plan}"
 
 
 def test_masks(node, client):

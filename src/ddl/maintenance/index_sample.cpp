@@ -18,10 +18,10 @@ std::size_t sampled_key_columns(const IndexDescriptor& index) {
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         const IndexColumn& column = index.columns[i];
         const Oid type = column.type.oid;
-        const bool is_number =
-            type == type_oid::kNumeric || type == type_oid::kFloat4 || type == type_oid::kFloat8;
-        if (column.form != IndexColumn::Form::kPlain || !(is_number || is_decodable_key(type)))
-            break;
+        const bool is_readable = is_decodable_key(type) || type == type_oid::kBytea ||
+                                 type == type_oid::kNumeric || type == type_oid::kFloat4 ||
+                                 type == type_oid::kFloat8;
+        if (column.form != IndexColumn::Form::kPlain || !is_readable) break;
         if (column.expression) count = i + 1;
     }
     return count;
@@ -51,6 +51,8 @@ Result<Value> next_key_value(KeyReader& key, const IndexColumn& column) {
         return one.value(0);
     }
     if (!TRY(key.begin(format))) return Value::null(column.type);
+    if (column.type.oid == type_oid::kBytea)
+        return Value::of(column.type, std::string_view(TRY(key.bytea())));
     if (column.type.oid == type_oid::kFloat4) return Value::of(column.type, TRY(key.float32()));
     if (column.type.oid == type_oid::kFloat8) return Value::of(column.type, TRY(key.float64()));
     return numeric_of_key(TRY(key.numeric()));
