@@ -27,6 +27,8 @@ WORKLOADS = {
                                {"$set": {"q": {"$size": "$q"}}}],
     "$match, $group": [{"$match": {"qty": {"$gt": 4}}}, {"$group": {"_id": "$status", "a": {"$min": "$amount"}}}],
     "$unwind, $group": [{"$unwind": "$items"}, {"$group": {"_id": "$items.sku", "total": {"$sum": "$items.price"}}}],
+}
+OTHER_WORKLOADS = {
     "$lookup, $group": [{"$lookup": {"from": "customers", "localField": "customer", "foreignField": "number",
                                      "as": "buyer"}},
                         {"$unwind": "$buyer"}, {"$group": {"_id": "$buyer.tier", "n": {"$sum": 1}}}],
@@ -40,6 +42,7 @@ parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("binary")
 parser.add_argument("--documents", type=int, default=200_000, help="size of the measured collection")
 parser.add_argument("--nodes", type=int, default=1)
+parser.add_argument("--all", action="store_true", help="also measure $lookup and $sort, which takes minutes")
 parser.add_argument("--compare", type=int, metavar="N", help="only compare the results of N generated pipelines")
 parser.add_argument("--record", action="store_true", help=f"only write MongoDB's answers to {model.CASES.name}")
 options = parser.parse_args()
@@ -55,6 +58,17 @@ def mongo_aggregate(name, pipeline):
     reply = mongo.send(aggregate=name, pipeline=pipeline, cursor={"batchSize": 10 ** 6})
     assert not reply["ok"] or reply["cursor"]["id"] == 0, "the result does not fit in one batch"
     return reply["cursor"]["firstBatch"] if reply["ok"] else None
+
+
+def as_written(value):
+    """Keeps MongoDB from reordering the stages of a pipeline, and of those in it."""
+    if isinstance(value, list):
+        return [part for stage in value for part in (as_written(stage), {"$_internalInhibitOptimization": {}})]
+    if "$facet" in value:
+        return {"$facet": {name: as_written(stages) for name, stages in value["$facet"].items()}}
+    if "pipeline" in value.get("$lookup", {}):
+        return {"$lookup": value["$lookup"] | {"pipeline": as_written(value["$lookup"]["pipeline"])}}
+    return value
 
 
 def start_nodes():
@@ -100,6 +114,8 @@ def compare(nodes):
             outcome = "both failed" if actual is None else "only MongoDB failed"
         elif actual is not None and model.comparable(actual, ordered) == model.comparable(expected, ordered):
             outcome = "equal"
+        elif actual is None and mongo_aggregate(name, as_written(pipeline)) is None:
+            outcome = "MongoDB fails without its optimizer"
         else:
             outcome = "different"
             print(name, json.dumps(pipeline), f"\n  MongoDB:    {expected}"[:1500], f"\n  AerolithDB: {actual}"[:1500])
@@ -109,12 +125,12 @@ def compare(nodes):
 
 
 def cpu_time(servers, work):
-    """Returns the least CPU milliseconds of three runs, and the result."""
+    """Returns the least CPU milliseconds of three runs, or of fewer if they take two seconds, and the result."""
     def now():
         return sum(time.clock_gettime(~server.process.pid << 3 | 2) for server in servers)  # clock_getcpuclockid()
 
     times = []
-    for _ in range(3):
+    while len(times) < 3 and sum(times) < 2000:
         start, result = now(), work()
         times.append((now() - start) * 1000)
     return min(times), result
@@ -135,7 +151,7 @@ def measure(nodes):
     nodes[0].sql("ALTER TABLE orders SET (segments = on)")
     client = nodes[-1].client()
     print(f"{'CPU ms':26} {'AerolithDB':>10} {'MongoDB':>10} {'classic':>10}  ratio")
-    for name, pipeline in WORKLOADS.items():
+    for name, pipeline in (WORKLOADS | OTHER_WORKLOADS if options.all else WORKLOADS).items():
         ours, actual = cpu_time(nodes, lambda: model.aggregate(client, "orders", pipeline))
         theirs = []
         for engine in ["trySbeRestricted", "forceClassicEngine"]:

@@ -32,6 +32,7 @@ class Generator(document_model.Generator):
             kind = self.choice(["any", "any", "number", "string", "array", "boolean"])
         if depth == 0 or self.random() < 0.25:
             return self.choice({"number": ["$i", "$f", "$i", 2, 0.5], "string": ["$s", "$s", "a"],
+                                "date": [{"$toDate": "$none"}] + [{"$toDate": self.randrange(-10 ** 11, 10 ** 12)}] * 5,
                                 "array": ["$l", "$o.q", "$o.k", [1, "$i"]], "boolean": ["$a", "$i", True],
                                 "any": ["$" + path for path in ANY_PATHS] + [None, "k"]}[kind])
 
@@ -50,34 +51,34 @@ class Generator(document_model.Generator):
                 "$add $subtract $multiply": lambda: of("number", "number"),
                 "$divide $mod": lambda: of("number") + [self.choice([2, -3, 0.7])],
                 "$abs $ceil $floor $toInt $toDouble": lambda: of("number"),
-                "$round $trunc $pow": lambda: of("number") + [abs(small)],
+                "$round $trunc": lambda: of("number") + [abs(small)],
                 "$sum $avg": lambda: of(*self.choice([["array"], ["any", "number"]])),
                 "$size": lambda: [present("array", [])], "$strLenCP $strLenBytes": lambda: [present("string", "")],
-                "$cmp": lambda: of("any", "any"), "$indexOfArray": lambda: of("array", "any"),
-                "$indexOfCP": lambda: of("string") + ["b"], "$strcasecmp": lambda: of("string", "string")},
+                "$dayOfYear $week $isoWeek $hour $toLong": lambda: of("date")},
+            "date": {"$add $subtract": lambda: of("date") + [self.randrange(10 ** 11)]},
             "string": {
                 "$concat": lambda: of("string", "string"), "$toLower $toUpper": lambda: of("string"),
                 "$substrCP": lambda: of("string") + [abs(small), 2], "$type": lambda: ["$" + self.choice(ANY_PATHS)],
                 "$trim $ltrim $rtrim": lambda: named("input", *of("string")),
+                "$dateToString": lambda: named("date format timezone", *of("date"), "%Y-%m-%d %H:%M:%S.%L %u",
+                                               self.choice(["UTC", "-03:30", "America/New_York"])),
                 "$toString": lambda: self.choice(["$i", "$f", "$s"]),
-                "$replaceOne $replaceAll": lambda: named("input find replacement", *of("string"), "a", "xx")},
+                "$replaceAll": lambda: named("input find replacement", *of("string"), "a", "xx")},
             "array": {
-                "$concatArrays $setUnion $setIntersection $setDifference": lambda: of("array", "array"),
-                "$slice": lambda: of("array") + [small] + self.choice([[], [2]]), "$reverseArray": lambda: of("array"),
-                "$split": lambda: of("string") + [","], "$range": lambda: [0, small],
+                "$concatArrays $setUnion": lambda: of("array", "array"),
+                "$slice": lambda: of("array") + [small] + self.choice([[], [2]]),
+                "$split": lambda: of("string") + [","],
                 "$map": lambda: named("input as in", *of("array"), "v", ["$$v", *of("any")]),
                 "$filter": lambda: named("input cond", *of("array"), {"$gte": ["$$this", *of("any")]})},
             "boolean": {
                 "$eq $ne $lt $lte $gt $gte": lambda: of(*self.choice([["any"] * 2, ["number"] * 2])),
-                "$and $or": lambda: of("boolean", "any"), "$not $isArray $isNumber $toBool": lambda: of("any"),
+                "$and $or": lambda: of("boolean", "any"), "$not $isArray $isNumber": lambda: of("any"),
                 "$in": lambda: of("any") + [present("array", [])],
-                "$anyElementTrue $allElementsTrue": lambda: [present("array", [])],
                 "$regexMatch": lambda: named("input regex options", *of("string"), "^b|x$", "i")},
             "any": {
                 "$cond": lambda: of("boolean", None, "any"), "$ifNull $min $max": lambda: of("any", None),
                 "$switch": lambda: {"branches": [named("case then", *of("boolean", None))], "default": "$n"},
                 "$arrayElemAt": lambda: of("array") + [small], "$first $last $min $max": lambda: of("array"),
-                "$let": lambda: {"vars": named("v", *of("any")), "in": self.choice(["$$v", "$$v.a"])},
                 "$reduce": lambda: named("input initialValue in", *of("array", "any"), ["$$value", "$$this"])}}[kind]
         names = self.choice(list(forms))
         return {self.choice(names.split()): forms[names]()}

@@ -44,7 +44,7 @@ def test_plans(node, client):
     def plan(*stages):
         return client.post(f"{C}/orders/explain", {"pipeline": stages}).expect(200).body.decode()
 
-    for before in [[], [{"$sort": {"k": 1}}], [{"$set": {"x": 1}}, {"$unwind": "$x"}], [{"$project": {"n": 1}}]]:
+    for before in [[], [{"$sort": {"k": 1}}], [{"$match": {"k": 1}}]]:
         assert "Index Cond" in plan(*before, {"$match": {"n": {"$lt": 5}}}), before
     assert "Index Scan" in plan({"$sort": {"n": -1}}, {"$project": {"k": 1}}, {"$skip": 2}, {"$limit": 3})
     assert "Sort" not in plan({"$sort": {"k": 1}}, {"$group": {"_id": "$k", "n": {"$first": "$n"}}})
@@ -53,7 +53,10 @@ def test_plans(node, client):
     for stage in [lookup("orders", "next", "next"), correlated]:
         text = plan(stage)
         assert "Hash Cond" in text and text.count("on orders") == 2, text
-    assert "Seq Scan" not in plan({"$match": {"_id": "5"}}, lookup("orders", "next", "_id"))
+    for field in ["_id", "n"]:
+        assert "Seq Scan" not in plan({"$match": {"_id": "5"}}, lookup("orders", "next", field)), field
+    periods = [{"$group": {"_id": {"week": "$k", "n": "$n"}}}, {"$project": {"p": "$_id", "_id": 0}}]
+    equal(aggregate(client, "orders", periods + [{"$sort": {"p": 1}}, {"$limit": 1}]), [{"p": {"week": 0, "n": 7}}])
     equal(aggregate(client, "orders", [{"$match": {"n": 5}}, lookup("orders", "next", "_id"), {"$unwind": "$found"},
                                        {"$project": {"n": "$found.n"}}]), [{"_id": "5", "n": 6}])
 
@@ -97,10 +100,11 @@ def test_refusals(node, client):
     for stage, name in [({"$out": "x"}, "$out"), ({"$set": {"a": {"$function": {}}}}, "$function"),
                         ({"$set": {"a": "$$NOW"}}, "$$NOW"), ({"$match": {"$where": "1"}}, "$where"),
                         ({"$group": {"_id": 1, "a": {"$topN": {}}}}, "$topN"),
-                        ({"$set": {"a": {"$year": {"date": "$a", "timezone": "UTC"}}}}, "timezone")]:
+                        ({"$set": {"a": {"$filter": {"input": "$a", "cond": 1, "limit": 1}}}}, "limit")]:
         fails(client, "one", [{"$skip": 0}, stage], "0A000", name)
         fails(client, "one", [{"$facet": {"a": [stage]}}], "0A000", "stage 1: stage 1: ")
-    for body in [{}, {"pipeline": {}}, {"pipeline": [], "collation": {}}, [1], [{}], [{"$set": {"a": "$$v"}}]]:
+    for body in [{}, {"pipeline": {}}, {"pipeline": [], "collation": {}}, [1], [{}], [{"$match": 1}],
+                 [{"$set": {"a": "$$v"}}]]:
         fails(client, "one", body, "22023")
     fails(client, "one", [lookup("absent", "a", "a")], "42P01", status=404)
 
@@ -113,14 +117,15 @@ def test_limits(node, client):
     fails(client, "one", [{"$group": {"_id": 1} | {f"f{n}": {"$min": "$a"} for n in range(20000)}}], "54001")
     fails(client, "one", [{"$unwind": "$" + ".".join(["abcd"] * 200)}] * 9, "54001")
     client.post(f"{C}/one/aggregate", body='[{"$set":{"a":' + '{"$not":' * 5000).expect(400, "54001")
-    nested = {"$reduce": {"input": {"$range": [0, 900]}, "initialValue": 1, "in": [[[[[[[[[["$$value"]]]]]]]]]]}}
+    nested = {"$reduce": {"input": [0] * 900, "initialValue": 1, "in": [[[[[[[[[["$$value"]]]]]]]]]]}}
     fails(client, "one", [{"$set": {"a": nested}}], "54001", "levels deep")
-    fails(client, "one", [{"$set": {"a": {"$range": [0, 2 ** 31 - 1]}}}], "54000", status=413)
+    large = {"$replaceAll": {"input": "a" * 20000, "find": "a", "replacement": "b" * 20000}}
+    fails(client, "one", [{"$set": {"a": large}}], "54000", status=413)
     hasty = node.create_user("hasty")
     node.sql("ALTER ROLE hasty SET statement_timeout = '100ms'", "GRANT SELECT ON one TO hasty")
     endless = 1
     for _ in range(4):
-        endless = {"$reduce": {"input": {"$range": [0, 1000]}, "initialValue": "$a", "in": endless}}
+        endless = {"$reduce": {"input": [0] * 1000, "initialValue": "$a", "in": endless}}
     fails(hasty, "one", [{"$set": {"a": endless}}], "57014", status=504)
 
 

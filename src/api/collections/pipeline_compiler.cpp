@@ -2,6 +2,7 @@
 #include "api/collections/arguments.h"
 #include "api/collections/index_conditions.h"
 #include "common/number_spelling.h"
+#include "functions/json/pipelines/projection.h"
 
 namespace aerolith::api::collections {
 
@@ -24,17 +25,54 @@ Status check_statement_size(std::size_t weighted_bytes) {
         .hint("Use fewer stages, fields or values.");
 }
 
+/// The maximum number of stages in a pipeline, including those of its $lookup and $facet stages.
+constexpr std::size_t kMaxPipelineStages = 100;
+
+Json single_member(std::string_view name, Json value) {
+    Json object = Json::object();
+    object.members.emplace_back(std::string(name), std::move(value));
+    return object;
+}
+
+bool is_one_of(const Json& stage, std::initializer_list<std::string_view> names) {
+    return stage.members.size() == 1 && std::ranges::count(names, stage.members[0].first) > 0;
+}
+
+/// Returns the indexes of the stages, with $skip and $limit before the stages that only change each document.
+std::vector<std::size_t> order_of_stages(const std::vector<Json>& stages) {
+    std::vector<std::size_t> order;
+    for (std::size_t at = 0; at < stages.size(); ++at) {
+        const auto can_precede = [&](std::size_t other) {
+            return is_one_of(stages[at], {"$skip", "$limit"}) &&
+                   is_one_of(stages[other], {"$project", "$addFields", "$set", "$lookup"});
+        };
+        order.insert(std::find_if_not(order.rbegin(), order.rend(), can_precede).base(), at);
+    }
+    return order;
+}
+
+/// Returns the operand of $project that has the effect of $unset.
+Result<Json> exclusion_of(const Json& fields) {
+    Json projection = Json::object();
+    for (const Json& field : fields.items.empty() ? std::vector{fields} : fields.items) {
+        if (field.kind != JsonKind::kString)
+            return Error(SqlState::kInvalidParameterValue,
+                         "$unset needs a field name, or a nonempty array of them");
+        projection.members.emplace_back(field.text, Json::boolean(false));
+    }
+    return projection;
+}
+
 /// Merges consecutive $skip and $limit stages, so that a sort before them keeps only the first rows.
 struct PendingSlice {
     std::int64_t skip = 0;
     std::optional<std::int64_t> limit;
 
-    Status add(const PipelineStage& stage) {
+    Status add(bool is_limit, const Json& operand) {
         constexpr std::int64_t kMax = INT64_MAX / (2 * kMaxPipelineStages);
-        const bool is_limit = stage.kind == PipelineStage::Kind::kLimit;
-        const std::string_view text = stage.operand.text, whole = text.substr(0, text.find('.'));
+        const std::string_view text = operand.text, whole = text.substr(0, text.find('.'));
         const std::int64_t number = std::min(exact_number(whole).value_or(-1), kMax);
-        if (stage.operand.kind != JsonKind::kNumber || number < (is_limit ? 1 : 0) ||
+        if (operand.kind != JsonKind::kNumber || number < (is_limit ? 1 : 0) ||
             text.find_first_not_of(".0", whole.size()) != text.npos)
             return Error(
                 SqlState::kInvalidParameterValue,
@@ -54,16 +92,33 @@ struct PendingSlice {
     }
 };
 
+/// Returns whether a member of a filter is $expr, or a logical operator that contains it.
+bool contains_expr(const JsonMember& condition) {
+    const std::string_view name = condition.first;
+    if (name != "$and" && name != "$or" && name != "$nor") return name == "$expr";
+    return std::ranges::any_of(condition.second.items, [](const Json& filter) {
+        return std::ranges::any_of(filter.members, contains_expr);
+    });
+}
+
+void add_filter_fields(const DocumentFilter& filter, pipelines::Dependencies& used) {
+    if (!filter.is_logical())
+        used.fields.emplace(filter.path[0].name);
+    else
+        for (const DocumentFilter& child : filter.children) add_filter_fields(child, used);
+}
+
 Sql pipeline_sort_key(const SortField& field, const PipelineRows& rows) {
     if (rows.indexes() && (field.path == "_id" || rows.indexes()->ordered.contains(field.path)))
         return ordered_key_sql(field.path);
+    const std::string top = field.path.substr(0, field.path.find('.'));
+    Sql key = compose("aerolith.document_sort_key({},{}, {})", rows.document({{top}}),
+                      Sql().literal(field.path), field.descending ? Sql("true") : Sql("false"));
+    if (rows.id_members.empty() || top != field.path) return key;
     // jsonb has not kept the order of the members, which decides the order of a compound key.
-    if (field.path == "_id" && !rows.id_members.empty())
-        return compose("aerolith.document_value_key({},{})", rows.field("_id"),
-                       Sql().literal(rows.id_members));
-    return compose("aerolith.document_sort_key({},{}, {})",
-                   rows.document({{field.path.substr(0, field.path.find('.'))}}),
-                   Sql().literal(field.path), field.descending ? Sql("true") : Sql("false"));
+    return compose(
+        "CASE jsonb_typeof({}) WHEN 'object' THEN aerolith.document_value_key({},{}) ELSE {} END",
+        rows.field(top), rows.field(top), Sql().literal(rows.id_members), key);
 }
 
 Status sort_rows(const Json& operand, PipelineRows& rows) {
@@ -89,8 +144,7 @@ Status count_rows(const Json& name, PipelineRows& rows) {
 
 Result<Sql> PipelineCompiler::compile(const CollectionName& name, std::string_view pipeline) {
     PipelineRows rows = TRY(open(name));
-    const Json source = TRY(parse_request_json(pipeline));
-    TRY(run(TRY(parse_stages(source)), rows));
+    TRY(run(TRY(parse_request_json(pipeline)), rows));
     Sql statement = rows.result();
     TRY(check_statement_size(weighted_size(statement)));
     return statement;
@@ -101,15 +155,22 @@ Result<PipelineRows> PipelineCompiler::open(const CollectionName& name) {
     return PipelineRows::of_collection(name, *tables_.back());
 }
 
-Status PipelineCompiler::run(const std::vector<PipelineStage>& stages, PipelineRows& rows) {
-    TRY(check_stage_count(stages_ += std::max<std::size_t>(stages.size(), 1)));
+Status PipelineCompiler::run(const Json& pipeline, PipelineRows& rows) {
+    const auto is_stage = [](const Json& stage) { return stage.members.size() == 1; };
+    if (pipeline.kind != JsonKind::kArray || !std::ranges::all_of(pipeline.items, is_stage))
+        return Error(SqlState::kInvalidParameterValue,
+                     "a pipeline must be an array of objects that have one member each");
+    stages_ += std::max<std::size_t>(pipeline.items.size(), 1);
+    if (stages_ > kMaxPipelineStages)
+        return error(SqlState::kStatementTooComplex, "pipeline has more than {} stages",
+                     kMaxPipelineStages);
     PendingSlice slice;
-    for (const PipelineStage& stage : stages) {
-        const bool slices =
-            stage.kind == PipelineStage::Kind::kSkip || stage.kind == PipelineStage::Kind::kLimit;
+    for (const std::size_t at : order_of_stages(pipeline.items)) {
+        const auto& [name, operand] = pipeline.items[at].members[0];
+        const bool slices = name == "$skip" || name == "$limit";
         if (!slices) slice.flush(rows);
-        Status applied = slices ? slice.add(stage) : apply(stage, rows);
-        if (!applied.ok()) return located(applied.take_error(), stage.label);
+        Status applied = slices ? slice.add(name == "$limit", operand) : apply(name, operand, rows);
+        if (!applied.ok()) return located(applied.take_error(), fmt::format("stage {}", at + 1));
         rows.drop_columns();
         TRY(check_statement_size(weighted_size(rows.array())));
     }
@@ -117,39 +178,30 @@ Status PipelineCompiler::run(const std::vector<PipelineStage>& stages, PipelineR
     return {};
 }
 
-Status PipelineCompiler::apply(const PipelineStage& stage, PipelineRows& rows) {
-    using enum PipelineStage::Kind;
-    switch (stage.kind) {
-        case kMatch:
-            return match(stage.operand, rows);
-        case kProject:
-        case kAddFields:
-            return project(stage, rows);
-        case kReplaceWith:
-            rows.replace_document(compose("aerolith.document_root(coalesce({}, 'null'))",
-                                          TRY(expression(stage.operand, rows))));
-            rows.id_members.clear();
-            return {};
-        case kGroup:
-            return group(stage.operand, rows);
-        case kCount:
-            return count_rows(stage.operand, rows);
-        case kSort:
-            return sort_rows(stage.operand, rows);
-        case kUnwind:
-            return unwind(stage.operand, rows);
-        case kLookup:
-            return lookup(stage.operand, rows);
-        case kFacet:
-            return facet(stage.operand, rows);
-        case kSkip:
-        case kLimit:
-            break;
-    }
-    return {};
+Status PipelineCompiler::apply(std::string_view stage, const Json& operand, PipelineRows& rows) {
+    if (stage == "$match") return match(operand, rows);
+    if (stage == "$project") return project(operand, false, rows);
+    if (stage == "$unset") return project(TRY(exclusion_of(operand)), false, rows);
+    if (stage == "$addFields" || stage == "$set") return project(operand, true, rows);
+    if (stage == "$group") return group(operand, rows);
+    if (stage == "$count") return count_rows(operand, rows);
+    if (stage == "$sort") return sort_rows(operand, rows);
+    if (stage == "$unwind")
+        return unwind(operand.is_scalar() ? single_member("path", operand) : operand, rows);
+    if (stage == "$lookup") return lookup(operand, rows);
+    if (stage == "$facet") return facet(operand, rows);
+    if (stage == "$replaceWith") return replace_root(operand, rows);
+    if (stage != "$replaceRoot")
+        return error(SqlState::kFeatureNotSupported, "pipeline stage \"{}\" is not supported",
+                     stage);
+    const Arguments options = TRY(Arguments::of(operand, "$replaceRoot", {"newRoot"}));
+    const Json* root = options.find("newRoot");
+    return root ? replace_root(*root, rows) : options.invalid("newRoot", "an expression");
 }
 
 Status PipelineCompiler::match(const Json& filter, PipelineRows& rows) {
+    if (filter.kind != JsonKind::kObject)
+        return Error(SqlState::kInvalidParameterValue, "$match needs an object");
     Json plain = Json::object(), computed = Json::object();
     for (const JsonMember& member : filter.members)
         (contains_expr(member) ? computed : plain).members.push_back(member);
@@ -197,18 +249,21 @@ Result<Sql> PipelineCompiler::plain_condition(const Json& filter, const Pipeline
     return counted(std::move(sql));
 }
 
-Status PipelineCompiler::project(const PipelineStage& stage, PipelineRows& rows) {
+Status PipelineCompiler::project(const Json& operand, bool adds, PipelineRows& rows) {
     using pipelines::Projection;
-    const bool adds = stage.kind == PipelineStage::Kind::kAddFields;
-    const std::string text = json_text(stage.operand), bytes = TRY(request_jsonb(text));
+    const std::string text = json_text(operand), bytes = TRY(request_jsonb(text));
     pipelines::Dependencies used;
-    TRY(Projection::parse(JsonbView(bytes),
-                          adds ? Projection::Syntax::kAddFields : Projection::Syntax::kProject,
-                          used));
+    const auto syntax = adds ? Projection::Syntax::kAddFields : Projection::Syntax::kProject;
+    TRY(Projection::parse(JsonbView(bytes), syntax, used));
     const SqlText function =
         adds ? SqlText("aerolith.document_add_fields") : SqlText("aerolith.document_project");
     rows.replace_document(TRY(call(function, text, used, rows)));
-    if (!stage.keeps("_id")) rows.id_members.clear();
+    return {};
+}
+
+Status PipelineCompiler::replace_root(const Json& root, PipelineRows& rows) {
+    rows.replace_document(
+        compose("aerolith.document_root(coalesce({}, 'null'))", TRY(expression(root, rows))));
     return {};
 }
 
@@ -222,10 +277,11 @@ Status PipelineCompiler::unwind(const Json& operand, PipelineRows& rows) {
     const std::vector<FieldPathStep> path = TRY(parse_target(std::string_view(field).substr(1)));
     const Sql array = column(rows.value_at(path), rows), element = new_name(), number = new_name();
     rows.nest();
-    rows.join(
-        compose(" CROSS JOIN jsonb_array_elements(aerolith.document_unwind({}, {}))"
-                " WITH ORDINALITY AS u({}, {})",
-                array, preserves ? Sql("true") : Sql("false"), element, number));
+    rows.join(compose(
+        " CROSS JOIN jsonb_array_elements(CASE WHEN {} IN ('[]', 'null') IS NOT FALSE THEN {}"
+        " WHEN jsonb_typeof({}) = 'array' THEN {} ELSE jsonb_build_array({}) END)"
+        " WITH ORDINALITY AS u({}, {})",
+        array, preserves ? Sql("'[null]'") : Sql("NULL"), array, array, array, element, number));
     rows.break_ties(number, true);
     const Sql before = rows.field(path[0].name);
     rows.set(path,
@@ -255,7 +311,7 @@ Status PipelineCompiler::facet(const Json& operand, PipelineRows& rows) {
     for (const auto& [name, pipeline] : operand.members) {
         TRY(pipelines::check_field_name(name));
         PipelineRows branch = rows;
-        TRY(run(TRY(parse_stages(pipeline)), branch));
+        TRY(run(pipeline, branch));
         list.separate(", ").add(branch.array()).add(" AS ").add(fields[name] = new_name());
         TRY(check_statement_size(weighted_size(list)));
     }

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "api/collections/pipeline_rows.h"
-#include "api/collections/pipeline_stages.h"
+#include "api/core/json.h"
 
 namespace aerolith::api::collections {
 
@@ -32,12 +32,13 @@ class PipelineCompiler {
         bool is_expression = false;  ///< the field is read as in an expression, not as in a filter
     };
 
-    Status run(const std::vector<PipelineStage>& stages, PipelineRows& rows);
-    Status apply(const PipelineStage& stage, PipelineRows& rows);
+    Status run(const Json& pipeline, PipelineRows& rows);
+    Status apply(std::string_view stage, const Json& operand, PipelineRows& rows);
     Status match(const Json& filter, PipelineRows& rows);
     Result<Sql> condition(const Json& filter, const PipelineRows& rows);
     Result<Sql> plain_condition(const Json& filter, const PipelineRows& rows);
-    Status project(const PipelineStage& stage, PipelineRows& rows);
+    Status project(const Json& operand, bool adds, PipelineRows& rows);
+    Status replace_root(const Json& root, PipelineRows& rows);
     Status unwind(const Json& operand, PipelineRows& rows);
     Status facet(const Json& operand, PipelineRows& rows);
 
@@ -49,7 +50,7 @@ class PipelineCompiler {
     // pipeline_lookup.cpp
     Status lookup(const Json& operand, PipelineRows& rows);
     Result<Variables> define_variables(const Json* definitions, PipelineRows& rows);
-    Sql join(const JoinKey& key, const PipelineRows& foreign, PipelineRows& rows);
+    Sql join(const JoinKey& key, const CollectionName& from, PipelineRows& rows);
 
     Result<PipelineRows> open(const CollectionName& name);
     /// Returns the value of an aggregation expression.

@@ -27,10 +27,11 @@ std::optional<FieldEquality> implied_equality(const Json& condition) {
 }
 
 /// Searches the filters at the start of a pipeline.
-std::optional<FieldEquality> leading_equality(const std::vector<PipelineStage>& stages) {
-    for (const PipelineStage& stage : stages) {
-        if (stage.kind != PipelineStage::Kind::kMatch) break;
-        if (const Json* condition = find_member(stage.operand, "$expr"))
+std::optional<FieldEquality> leading_equality(const Json& pipeline) {
+    for (const Json& stage : pipeline.items) {
+        const Json* filter = find_member(stage, "$match");
+        if (!filter) break;
+        if (const Json* condition = find_member(*filter, "$expr"))
             if (auto equality = implied_equality(*condition)) return equality;
     }
     return std::nullopt;
@@ -60,27 +61,26 @@ Status PipelineCompiler::lookup(const Json& operand, PipelineRows& rows) {
                 "Give \"from\" and \"as\", with \"localField\" and \"foreignField\", with "
                 "\"pipeline\" and an optional \"let\", or with all of them.");
     const std::vector<FieldPathStep> target = TRY(parse_target(as));
-    PipelineRows foreign = TRY(open(TRY(resolve_name(gateway_, from))));
-    std::vector<PipelineStage> stages;
-    if (pipeline) stages = TRY(parse_stages(*pipeline));
+    const CollectionName name = TRY(resolve_name(gateway_, from));
+    PipelineRows foreign = TRY(open(name));
     Variables inner = TRY(define_variables(options.find("let"), rows));
     if (!local.empty()) {
         TRY(parse_plain_field_path(key.foreign_field));
         const std::string top(TRY(parse_plain_field_path(local))[0].name);
         key.local_values = compose("aerolith.document_lookup_values({},{}, false)",
                                    rows.document({{top}}), Sql().literal(local));
-    } else if (const std::optional<FieldEquality> equality = leading_equality(stages)) {
+    } else if (const std::optional<FieldEquality> equality = leading_equality(*pipeline)) {
         key = {value_in_array(Sql("'null'"), equality->variable, inner.values),
                equality->field.substr(1), true};
     }
     Sql found;
     if (!key.local_values.empty()) {
-        found = join(key, foreign, rows);
+        found = join(key, name, rows);
         foreign = PipelineRows::of_array(found);
     }
-    if (found.empty() || !stages.empty()) {
+    if (pipeline) {
         const ScopedValue scope(variables_, std::move(inner));
-        TRY(run(stages, foreign));
+        TRY(run(*pipeline, foreign));
         found = foreign.array();
     }
     rows.set(target, std::move(found));
@@ -107,34 +107,40 @@ Result<PipelineCompiler::Variables> PipelineCompiler::define_variables(const Jso
 
 /// Returns a column with the array of each row's matches. Both sides can have several values, so each becomes one row
 /// per value, which leaves an equijoin. The joined rows are then grouped by the number of the original row.
-Sql PipelineCompiler::join(const JoinKey& key, const PipelineRows& foreign, PipelineRows& rows) {
+/// REQUIRES: `from` was opened last.
+Sql PipelineCompiler::join(const JoinKey& key, const CollectionName& from, PipelineRows& rows) {
     const Sql number = column(Sql("row_number() OVER ()"), rows), found = new_name();
-    const Sql values = column(compose("coalesce({}, '[null]')", key.local_values), rows);
+    // In FROM, the planner would expect 1,000 values, and so prefer a hash join to an index for one document.
+    const Sql value =
+        column(compose("jsonb_array_elements(coalesce({}, '[null]'))", key.local_values), rows);
     rows.nest();
     const Sql field = Sql().literal(key.foreign_field);
-    Sql table = compose("({}) AS f", foreign.select(Sql("id AS found_id, doc AS found_doc"))), on;
+    // Renaming the columns in a subquery would hide the statistics of the indexes from the planner.
+    Sql aliases, on;
+    for (const ColumnDescriptor& each : tables_.back()->columns)
+        if (!each.dropped)
+            aliases.separate(", ").add(each.name == "id" || each.name == "doc"
+                                           ? Sql().name("found_" + each.name)
+                                           : new_name());
+    Sql table = compose("{} AS f({})", Sql().name(from.schema, from.table), aliases);
     if (key.foreign_field == "_id") {
-        on = Sql(
-            "found_id = CASE WHEN jsonb_typeof(local_value) = 'string' THEN local_value #>> '{}' "
-            "END");
-    } else if (foreign.indexes()->ordered.contains(key.foreign_field)) {
-        on = compose(
-            "aerolith.document_key(found_doc,{}) = aerolith.document_value_key(local_value, "
-            "'null')",
-            field);
+        on = compose("found_id = CASE jsonb_typeof({}) WHEN 'string' THEN {} ->> 0 END", value,
+                     value);
+    } else if (IndexedFields(*tables_.back()).ordered.contains(key.foreign_field)) {
+        on =
+            compose("aerolith.document_key(found_doc,{}) = aerolith.document_value_key({}, 'null')",
+                    field, value);
     } else {
         const Sql candidates =
             key.is_expression
                 ? value_in_array(Sql("found_doc"), '$' + key.foreign_field, Sql("'null'"))
                 : compose("aerolith.document_lookup_values(found_doc,{}, true)", field);
-        table =
-            compose("(SELECT * FROM {} CROSS JOIN jsonb_array_elements({}) AS v(found_value)) AS f",
-                    table, candidates);
-        on = Sql("found_value = local_value");
+        table = compose("({} CROSS JOIN jsonb_array_elements({}) AS v(found_value))", table,
+                        candidates);
+        on = compose("found_value = {}", value);
     }
-    rows.join(compose(" CROSS JOIN jsonb_array_elements({}) AS l(local_value) LEFT JOIN {} ON {}",
-                      values, table, on));
-    rows.merge_by(number, compose("coalesce(aerolith.document_push_distinct("
+    rows.join(compose(" LEFT JOIN {} ON {}", table, on));
+    rows.merge_by(number, compose("coalesce(aerolith.document_push("
                                   "aerolith.document_with(found_doc, '_id', to_jsonb(found_id)), "
                                   "aerolith.document_order_key(found_id, false)) "
                                   "FILTER (WHERE found_id IS NOT NULL), '[]') AS {}",

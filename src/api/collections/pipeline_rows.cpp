@@ -75,7 +75,6 @@ void PipelineRows::set(FieldSteps path, Sql value) {
         value = with_members(value_at(path.first(path.size() - 1)),
                              {{std::string(path.back().name), value}});
     fields_[std::string(path[0].name)] = std::move(value);
-    if (path[0].name == "_id") id_members.clear();
 }
 
 void PipelineRows::replace_document(Sql document) {
@@ -127,8 +126,7 @@ Sql PipelineRows::rename_expressions(SqlText pattern) {
     rename(document_, Sql("doc"));
     for (std::int64_t number = 0; auto& member : fields_)
         rename(member.second, Sql("f").number(++number));
-    for (std::int64_t number = 0; auto& key : order_)
-        rename(key.value, Sql("o").number(++number));
+    for (std::int64_t number = 0; auto& key : order_) rename(key.value, Sql("o").number(++number));
     for (auto& [name, value] : columns_) rename(value, name);
     return list;
 }

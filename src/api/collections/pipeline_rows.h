@@ -74,7 +74,7 @@ class PipelineRows {
     /// Returns a scalar subquery for an array of the documents in their order.
     Sql array() const;
 
-    /// The member names of "_id" in the order in which $group has listed them, as a JSON array, or an empty string.
+    /// The member names of "_id" in the order of the last $group, as a JSON array, or an empty string.
     std::string id_members;
 
   private:

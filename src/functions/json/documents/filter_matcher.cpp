@@ -21,7 +21,8 @@ class DocumentFilterMatcher {
     using Kind = DocumentFilter::Kind;
 
     bool matches(const DocumentFilter& filter, JsonbView document) {
-        stop_point();
+        constexpr std::size_t kMaxCheapBytes = 1024;
+        document.bytes().size() > kMaxCheapBytes ? stop_point() : frequent_stop_point();
         if (filter.path.empty()) return holds(filter, document);
         // An array that $elemMatch treats as a document has only its indexes as fields.
         const FieldPathStep& first = filter.path[0];

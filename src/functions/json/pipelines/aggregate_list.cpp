@@ -83,8 +83,7 @@ struct BestState {
     static constexpr std::uint32_t kMaxCheapBytes = 1024;
 };
 
-/// Collects values into an array, ordered by key and then by value. `is_distinct` omits repeated pairs of both.
-template <bool is_distinct>
+/// Collects values into an array, ordered by key and then by value. Omits repeated pairs of both.
 struct ArrayState {
     StateBytes entries;  // each is `value size u32 | key size u32 | value | key`
 
@@ -121,8 +120,7 @@ struct ArrayState {
             std::sort(all.begin(), all.end(), precedes);
         Items items;
         for (std::size_t at = 0; at < all.size(); ++at)
-            if (!is_distinct || at == 0 || precedes(all[at - 1], all[at]))
-                items.push_back(all[at].second);
+            if (at == 0 || precedes(all[at - 1], all[at])) items.push_back(all[at].second);
         ValueArena values;
         set_result(items.empty() ? std::nullopt : TRY(values.array(items)), out, row);
         return {};
@@ -144,12 +142,8 @@ constexpr AggregateSpec kPipelineAggregates[] = {
               kAggregateCode<BestState<false, true>>, "Returns the value with the least key."),
     aggregate(15576, "aerolith.document_last(jsonb, bytea) -> jsonb",
               kAggregateCode<BestState<true, true>>, "Returns the value with the greatest key."),
-    aggregate(15577, "aerolith.document_push(jsonb, bytea) -> jsonb",
-              kAggregateCode<ArrayState<false>>,
-              "Collects the values into an array, in the order of their keys."),
-    aggregate(15578, "aerolith.document_push_distinct(jsonb, bytea) -> jsonb",
-              kAggregateCode<ArrayState<true>>,
-              "Like document_push(), but omits repetitions of a value with the same key."),
+    aggregate(15577, "aerolith.document_push(jsonb, bytea) -> jsonb", kAggregateCode<ArrayState>,
+              "Collects the distinct pairs of value and key, and returns the values in key order."),
 };
 
 }  // namespace

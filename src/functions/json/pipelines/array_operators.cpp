@@ -1,6 +1,4 @@
-// Operators on arrays, on arrays as sets, and on objects.
-#include <algorithm>
-
+// Operators on arrays and on objects.
 #include "functions/json/pipelines/operators.h"
 
 namespace aerolith::pipelines {
@@ -24,14 +22,6 @@ FieldResult element_at_end(OperatorCall& call) {
     return array->find(index);
 }
 
-FieldResult reverse_array(OperatorCall& call) {
-    const DocumentField array = TRY(call.nullable(0, JsonKind::kArray));
-    if (!array) return null_value();
-    Items items = items_of(*array);
-    std::reverse(items.begin(), items.end());
-    return call.values().array(items);
-}
-
 FieldResult slice_array(OperatorCall& call) {
     const DocumentField array = TRY(call.value(0)), second = TRY(call.value(1));
     if (is_nullish(array) || is_nullish(second)) return null_value();
@@ -51,47 +41,12 @@ FieldResult slice_array(OperatorCall& call) {
     return call.values().array(items);
 }
 
-/// Returns the first index from `start` to before `end` at which `array` has `wanted`, or -1.
-std::int64_t search_array(OperatorCall& call, JsonbView array, DocumentField wanted,
-                          std::int64_t start, std::int64_t end) {
-    for (std::int64_t at = start; at < std::min<std::int64_t>(end, std::ssize(array)); ++at)
-        if (call.compare(array.find(at), wanted) == 0) return at;
-    return -1;
-}
-
 FieldResult is_in_array(OperatorCall& call) {
     const DocumentField wanted = TRY(call.value(0));
     const JsonbView array = TRY(call.required(1, JsonKind::kArray));
-    return boolean_value(search_array(call, array, wanted, 0, INT32_MAX) >= 0);
-}
-
-FieldResult index_of_element(OperatorCall& call) {
-    const DocumentField array = TRY(call.nullable(0, JsonKind::kArray));
-    if (!array) return null_value();
-    const DocumentField wanted = TRY(call.value(1));
-    std::int64_t bounds[] = {0, INT32_MAX};
-    for (std::size_t at = 2; at < call.size(); ++at) {
-        const DocumentField bound = TRY(call.value(at));
-        bounds[at - 2] = TRY(call.integer(bound, 0));
-    }
-    return call.values().integer(search_array(call, *array, wanted, bounds[0], bounds[1]));
-}
-
-FieldResult integer_range(OperatorCall& call) {
-    constexpr std::size_t kBytesPerItem = 32;  // while the array is built
-    std::int64_t numbers[] = {0, 0, 1};
-    for (std::size_t at = 0; at < call.size(); ++at) {
-        const DocumentField operand = TRY(call.value(at));
-        numbers[at] = TRY(call.integer(operand));
-    }
-    const auto [start, end, step] = numbers;
-    if (step == 0) return call.needs("a nonzero step");
-    const auto count = static_cast<std::size_t>(std::max<std::int64_t>((end - start) / step, 0));
-    TRY(check_value_size(count * kBytesPerItem));
-    Items items;
-    for (std::int64_t next = start; step > 0 ? next < end : next > end; next += step)
-        items.push_back(call.values().integer(next));
-    return call.values().array(items);
+    for (std::size_t at = 0; at < array.size(); ++at)
+        if (call.compare(array.item(at), wanted) == 0) return boolean_value(true);
+    return boolean_value(false);
 }
 
 FieldResult map_array(OperatorCall& call) {
@@ -108,13 +63,10 @@ FieldResult map_array(OperatorCall& call) {
 FieldResult filter_array(OperatorCall& call) {
     const DocumentField array = TRY(call.nullable(0, JsonKind::kArray));
     if (!array) return null_value();
-    const DocumentField most = TRY(call.value(2));
-    const std::int64_t limit = is_nullish(most) ? INT32_MAX : TRY(call.integer(most, 1));
     Items items;
-    for (std::size_t at = 0; at < array->size() && std::ssize(items) < limit; ++at) {
-        const DocumentField variables[] = {array->item(at)};
-        if (is_truthy(TRY(call.value_with(1, variables, call.values()))))
-            items.push_back(array->item(at));
+    for (const JsonbView item : items_of(*array)) {
+        const DocumentField variables[] = {item};
+        if (is_truthy(TRY(call.value_with(1, variables, call.values())))) items.push_back(item);
     }
     return call.values().array(items);
 }
@@ -137,62 +89,17 @@ FieldResult reduce_array(OperatorCall& call) {
     return call.values().copy(*value);
 }
 
-template <bool decisive>
-FieldResult test_elements(OperatorCall& call) {
-    for (const JsonbView item : items_of(TRY(call.required(0, JsonKind::kArray))))
-        if (is_truthy(item) == decisive) return boolean_value(decisive);
-    return boolean_value(!decisive);
-}
-
-struct ValueLess {
-    OperatorCall* call;
-    bool operator()(JsonbView left, JsonbView right) const {
-        return call->compare(left, right) < 0;
-    }
-};
-using ValueSet = std::set<JsonbView, ValueLess>;
-
-ValueSet value_set(OperatorCall& call, const Items& items) {
-    return ValueSet(items.begin(), items.end(), ValueLess{&call});
-}
-
-enum class ArrayJoin : std::uint8_t { kConcatenation, kUnion, kIntersection };
-
-template <ArrayJoin join>
+template <bool is_union>
 FieldResult join_arrays(OperatorCall& call) {
     Items all;
     for (std::size_t at = 0; at < call.size(); ++at) {
         const DocumentField array = TRY(call.nullable(at, JsonKind::kArray));
         if (!array) return null_value();
-        const Items items = items_of(*array);
-        if (join == ArrayJoin::kIntersection && at > 0) {
-            const ValueSet others = value_set(call, items);
-            std::erase_if(all, [&](JsonbView item) { return !others.contains(item); });
-        } else {
-            TRY(check_value_size((all.size() + items.size()) * sizeof(JsonbView)));
-            all.insert(all.end(), items.begin(), items.end());
-        }
+        TRY(check_value_size((all.size() + array->size()) * sizeof(JsonbView)));
+        for (const JsonbView item : items_of(*array)) all.push_back(item);
     }
-    if (join == ArrayJoin::kConcatenation) return call.values().array(all);
-    const ValueSet distinct = value_set(call, all);
-    return call.values().array(Items(distinct.begin(), distinct.end()));
-}
-
-FieldResult difference_of_sets(OperatorCall& call) {
-    const DocumentField left = TRY(call.value(0)), right = TRY(call.value(1));
-    if (is_nullish(left) || is_nullish(right)) return null_value();
-    ValueSet seen = value_set(call, items_of(TRY(call.expect(right, JsonKind::kArray))));
-    Items items;
-    for (const JsonbView item : items_of(TRY(call.expect(left, JsonKind::kArray))))
-        if (seen.insert(item).second) items.push_back(item);
-    return call.values().array(items);
-}
-
-FieldResult is_subset(OperatorCall& call) {
-    const Items items = items_of(TRY(call.required(0, JsonKind::kArray)));
-    const ValueSet others = value_set(call, items_of(TRY(call.required(1, JsonKind::kArray))));
-    return boolean_value(
-        std::ranges::all_of(items, [&](JsonbView item) { return others.contains(item); }));
+    if (is_union) sort_distinct(all);
+    return call.values().array(all);
 }
 
 FieldResult merge_operands(OperatorCall& call) {
@@ -238,21 +145,13 @@ constexpr OperatorDefinition kArrayOperators[] = {
     {"$arrayElemAt", element_at_index, 2, 2},
     {"$first", element_at_end<0>},
     {"$last", element_at_end<-1>},
-    {"$reverseArray", reverse_array},
     {"$slice", slice_array, 2, 3},
     {"$in", is_in_array, 2, 2},
-    {"$indexOfArray", index_of_element, 2, 4},
-    {"$range", integer_range, 2, 3},
     {"$map", map_array, 2, 0, {"input", "in", "as"}, 1},
-    {"$filter", filter_array, 2, 0, {"input", "cond", "limit", "as"}, 1},
+    {"$filter", filter_array, 2, 0, {"input", "cond", "as"}, 1},
     {"$reduce", reduce_array, 3, 0, {"input", "initialValue", "in"}, 2},
-    {"$anyElementTrue", test_elements<true>},
-    {"$allElementsTrue", test_elements<false>},
-    {"$concatArrays", join_arrays<ArrayJoin::kConcatenation>, 0, OperatorDefinition::kMany},
-    {"$setUnion", join_arrays<ArrayJoin::kUnion>, 0, OperatorDefinition::kMany},
-    {"$setIntersection", join_arrays<ArrayJoin::kIntersection>, 0, OperatorDefinition::kMany},
-    {"$setDifference", difference_of_sets, 2, 2},
-    {"$setIsSubset", is_subset, 2, 2},
+    {"$concatArrays", join_arrays<false>, 0, OperatorDefinition::kMany},
+    {"$setUnion", join_arrays<true>, 0, OperatorDefinition::kMany},
     {"$mergeObjects", merge_operands, 0, OperatorDefinition::kMany},
     {"$objectToArray", object_to_array},
     {"$arrayToObject", array_to_object},

@@ -1,6 +1,7 @@
 #include <cmath>
 
 #include "common/scoped_value.h"
+#include "functions/eval_context.h"
 #include "functions/json/pipelines/operators.h"
 
 namespace aerolith::pipelines {
@@ -69,6 +70,8 @@ FieldResult Evaluator::build_object(const Expression& expression) {
 
 FieldResult OperatorCall::value_with(std::size_t at, std::span<const DocumentField> variables,
                                      ValueArena& arena) {
+    // Nested loops can run for hours without allocating, and must let the timers of this thread run.
+    TRY(context().check_interrupts());
     const ScopedValue target(evaluator_.values_, &arena);
     std::vector<DocumentField>& slots = evaluator_.slots_;
     slots.insert(slots.end(), variables.begin(), variables.end());

@@ -30,7 +30,7 @@ struct Expression {
         kObject,  ///< `path` has the name of each of `operands`
         kCall
     };
-    /// The first slots of an Evaluator. The variables of $let, $map, $filter and $reduce follow.
+    /// The first slots of an Evaluator. The variables of $map, $filter and $reduce follow.
     static constexpr std::size_t kDocumentSlot = 0, kOuterVariablesSlot = 1;
 
     Kind kind = Kind::kOmitted;

@@ -60,8 +60,6 @@ class ExpressionParser {
 
   private:
     using Kind = Expression::Kind;
-    /// Bounds the time to look up a name.
-    static constexpr std::size_t kMaxVariables = 1000;
 
     /// `text` follows the first dollar sign.
     Result<Expression> path(std::string_view text) {
@@ -125,9 +123,7 @@ class ExpressionParser {
             return node;
         }
         TRY(check_members(name, operand, op.members, op.min_operands));
-        TRY(name == "$let"      ? add_let(operand, node)
-            : name == "$switch" ? add_branches(operand, node)
-                                : add_named(operand, node));
+        TRY(name == "$switch" ? add_branches(operand, node) : add_named(operand, node));
         return node;
     }
 
@@ -158,20 +154,6 @@ class ExpressionParser {
         return {};
     }
 
-    /// Adds the value of each variable, and then the body.
-    Status add_let(JsonbView operands, Expression& node) {
-        const JsonbView definitions = *operands.find("vars");
-        if (!definitions.is_object())
-            return Error(SqlState::kInvalidParameterValue, "\"vars\" of $let must be an object");
-        std::vector<std::string_view> variables;
-        for (std::size_t at = 0; at < definitions.size(); ++at) {
-            variables.push_back(definitions.key(at));
-            node.operands.push_back(TRY(parse(definitions.member(at))));
-        }
-        node.operands.push_back(TRY(parse_with(variables, *operands.find("in"))));
-        return {};
-    }
-
     /// Adds the condition and the result of each branch, and then the default if there is one.
     Status add_branches(JsonbView operands, Expression& node) {
         constexpr std::string_view kBranch[] = {"case", "then"};
@@ -192,9 +174,6 @@ class ExpressionParser {
     Result<Expression> parse_with(const std::vector<std::string_view>& variables, JsonbView body) {
         for (const std::string_view name : variables) TRY(check_variable_name(name));
         scope_.insert(scope_.end(), variables.begin(), variables.end());
-        if (scope_.size() > kMaxVariables)
-            return error(SqlState::kStatementTooComplex, "expression has more than {} variables",
-                         kMaxVariables);
         Result<Expression> parsed = parse(body);
         scope_.resize(scope_.size() - variables.size());
         return parsed;

@@ -1,6 +1,4 @@
 // The SQL functions that aggregation pipelines are compiled to (docs/api/pipelines.md). SQL's NULL is a missing field.
-#include <algorithm>
-
 #include "functions/argument_row.h"
 #include "functions/families.h"
 #include "functions/json/pipelines/projection.h"
@@ -121,21 +119,6 @@ Status set_members(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return store_results(arguments, count, out, compute);
 }
 
-Status elements_to_unwind(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                          Vector& out) {
-    const VectorView preserves = arguments[1].view();
-    ValueArena values;
-    const auto compute = [&](DocumentField value, std::size_t row) -> FieldResult {
-        const bool is_array = has_kind(value, JsonKind::kArray);
-        if (is_array && value->size() > 0) return value;
-        const bool is_empty = is_array || is_nullish(value);
-        if (is_empty && (preserves.is_null(row) || !preserves.get<bool>(row))) return std::nullopt;
-        values.clear();
-        return values.array({is_empty ? null_value() : *value});
-    };
-    return store_results(arguments, count, out, compute);
-}
-
 Result<std::string_view> require_document(std::string_view value) {
     if (JsonbView(value).is_object()) return value;
     return error(SqlState::kInvalidParameterValue,
@@ -172,14 +155,7 @@ Status lookup_values(std::string_view document, std::string_view field, bool is_
         add_local_values(JsonbView(document), path, found);
         if (found.empty()) found.push_back(null_value());
     }
-    // Equal values on both sides would multiply the rows of the join.
-    WorkCounter work;
-    const auto precedes = [&](JsonbView left, JsonbView right) {
-        work.add(left.bytes().size() + right.bytes().size());
-        return compare_document_values(left, right) < 0;
-    };
-    std::sort(found.begin(), found.end(), precedes);
-    found.erase(std::unique(found.begin(), found.end(), std::not_fn(precedes)), found.end());
+    sort_distinct(found);  // Equal values on both sides would multiply the rows of the join.
     std::size_t bytes = 0;
     for (const JsonbView value : found) bytes += value.bytes().size();
     TRY(check_value_size(bytes));
@@ -189,14 +165,15 @@ Status lookup_values(std::string_view document, std::string_view field, bool is_
 
 Status whole_value_key(std::string_view bytes, std::string_view member_order, std::string& out) {
     const JsonbView value(bytes), names(member_order);
-    if (!value.is_object() || !names.is_array()) {
+    Items listed = value.is_object() && names.is_array() ? items_of(names) : Items();
+    std::erase_if(listed, [&](JsonbView name) { return !value.find(name.text()); });
+    if (listed.empty() || listed.size() != value.size()) {
         append_document_key(value, out);
         return {};
     }
     out += document_type_rank(value);
-    for (const JsonbView name : items_of(names)) {
+    for (const JsonbView name : listed) {
         const DocumentField member = value.find(name.text());
-        if (!member) continue;
         // MongoDB compares two members by type, then by name, and then by value.
         ((out += document_type_rank(member)) += name.text()) += '\0';
         append_document_key(member, out);
@@ -259,9 +236,6 @@ constexpr FunctionSpec kPipelineFunctions[] = {
         "argument counts as an empty object.",
         {R"(SELECT aerolith.document_with('{"a": 1}', 'a', NULL::jsonb, 'b', '2'::jsonb))",
          R"({"b": 2})"})),
-    on_null(function(15565, "aerolith.document_unwind(jsonb, boolean) -> jsonb", elements_to_unwind,
-                     "Returns an array with an element for each row that $unwind makes of a value.",
-                     {"SELECT aerolith.document_unwind('1', false)", "[1]"})),
     function(15566, "aerolith.document_root(jsonb) -> jsonb", vectorise<require_document>,
              "Returns its argument, which must be an object.",
              {"SELECT aerolith.document_root('{}')", "{}"}),
@@ -273,8 +247,8 @@ constexpr FunctionSpec kPipelineFunctions[] = {
         {R"(SELECT aerolith.document_lookup_values('{"a": [1, 1]}', 'a', true))", "[1, [1, 1]]"}),
     function(15568, "aerolith.document_value_key(jsonb, jsonb) -> bytea",
              vectorise<whole_value_key>,
-             "Returns the key of a value. If the second argument is an array, it lists the members "
-             "by which an object is compared.",
+             "Returns the key of a value. If the second argument is an array with the names of all "
+             "members of an object, they are compared in that order.",
              {R"(SELECT aerolith.document_value_key('"b"', 'null'))", "\\x046200"}),
     on_null(function(15569, "aerolith.document_order_key(variadic \"any\") -> bytea",
                      row_by_row<concatenated_order_key>,

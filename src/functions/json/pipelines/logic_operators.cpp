@@ -1,15 +1,10 @@
-// Comparisons, conditions, variables and types.
+// Comparisons, conditions and types.
 #include <functional>
 
 #include "functions/json/pipelines/operators.h"
 
 namespace aerolith::pipelines {
 namespace {
-
-FieldResult three_way(OperatorCall& call) {
-    const DocumentField left = TRY(call.value(0)), right = TRY(call.value(1));
-    return call.values().integer(call.compare(left, right));
-}
 
 template <class Test>
 FieldResult comparison(OperatorCall& call) {
@@ -46,12 +41,6 @@ FieldResult if_null(OperatorCall& call) {
     return call.value(call.size() - 1);
 }
 
-FieldResult let_variables(OperatorCall& call) {
-    std::vector<DocumentField> variables;
-    for (std::size_t at = 0; at + 1 < call.size(); ++at) variables.push_back(TRY(call.value(at)));
-    return call.value_with(call.size() - 1, variables, call.values());
-}
-
 /// Implements $min if `sign` is -1, and $max if it is 1.
 template <int sign>
 FieldResult extreme_operand(OperatorCall& call) {
@@ -70,11 +59,6 @@ FieldResult is_of_kind(OperatorCall& call) {
     return boolean_value(has_kind(TRY(call.value(0)), kind));
 }
 
-FieldResult convert_to_boolean(OperatorCall& call) {
-    const DocumentField value = TRY(call.value(0));
-    return is_nullish(value) ? null_value() : boolean_value(is_truthy(value));
-}
-
 constexpr OperatorDefinition kLogicOperators[] = {
     {"$eq", comparison<std::equal_to<>>, 2, 2},
     {"$ne", comparison<std::not_equal_to<>>, 2, 2},
@@ -82,20 +66,17 @@ constexpr OperatorDefinition kLogicOperators[] = {
     {"$lte", comparison<std::less_equal<>>, 2, 2},
     {"$gt", comparison<std::greater<>>, 2, 2},
     {"$gte", comparison<std::greater_equal<>>, 2, 2},
-    {"$cmp", three_way, 2, 2},
     {"$and", connective<false>, 0, OperatorDefinition::kMany},
     {"$or", connective<true>, 0, OperatorDefinition::kMany},
     {"$not", negation},
     {"$cond", conditional, 3, 3, {"if", "then", "else"}},
     {"$switch", first_branch, 1, 0, {"branches", "default"}},
     {"$ifNull", if_null, 2, OperatorDefinition::kMany},
-    {"$let", let_variables, 2, 0, {"vars", "in"}},
     {"$min", extreme_operand<-1>, 0, OperatorDefinition::kMany},
     {"$max", extreme_operand<1>, 0, OperatorDefinition::kMany},
     {"$type", type_of_operand},
     {"$isArray", is_of_kind<JsonKind::kArray>},
     {"$isNumber", is_of_kind<JsonKind::kNumber>},
-    {"$toBool", convert_to_boolean},
 };
 
 }  // namespace

@@ -3,12 +3,11 @@
 
 #include "common/number_spelling.h"
 #include "functions/json/pipelines/operators.h"
-#include "types/numeric/numeric_math.h"
 
 namespace aerolith::pipelines {
 namespace {
 
-Result<Number> plus(Number left, Number right) {
+Number plus(Number left, Number right) {
     std::int64_t exact = 0;
     if (left.integer && right.integer &&
         !__builtin_add_overflow(*left.integer, *right.integer, &exact))
@@ -16,7 +15,7 @@ Result<Number> plus(Number left, Number right) {
     return Number{left.real + right.real};
 }
 
-Result<Number> minus(Number left, Number right) {
+Number minus(Number left, Number right) {
     std::int64_t exact = 0;
     if (left.integer && right.integer &&
         !__builtin_sub_overflow(*left.integer, *right.integer, &exact))
@@ -24,7 +23,7 @@ Result<Number> minus(Number left, Number right) {
     return Number{left.real - right.real};
 }
 
-Result<Number> times(Number left, Number right) {
+Number times(Number left, Number right) {
     std::int64_t exact = 0;
     if (left.integer && right.integer &&
         !__builtin_mul_overflow(*left.integer, *right.integer, &exact))
@@ -44,23 +43,44 @@ Result<Number> modulus(Number left, Number right) {
     return Number::whole(*right.integer == -1 ? 0 : *left.integer % *right.integer);
 }
 
-Result<Number> raised(Number base, Number exponent) {
-    const Number inexact{std::pow(base.real, exponent.real)};
-    if (!base.integer || !exponent.integer) return inexact;
-    if (std::abs(base.real) == 1) return *exponent.integer % 2 == 0 ? Number::whole(1) : base;
-    if (*exponent.integer < 0 || *exponent.integer >= 64) return inexact;
-    Number power = Number::whole(1);
-    for (std::int64_t step = 0; step < *exponent.integer; ++step) power = TRY(times(power, base));
-    return power.integer ? power : inexact;
+/// Returns a number, or the milliseconds of a date. Counts the dates.
+Result<Number> number_or_date(const OperatorCall& call, JsonbView value, int& dates) {
+    if (value.kind() != JsonKind::kString)
+        return Number::of(TRY(call.expect(value, JsonKind::kNumber)));
+    ++dates;
+    return Number::whole(TRY(call.date(value)));
 }
 
-template <Result<Number> (*combine)(Number, Number), std::int64_t identity>
-FieldResult fold_numbers(OperatorCall& call) {
-    Number total = Number::whole(identity);
+FieldResult add_operands(OperatorCall& call) {
+    Number total = Number::whole(0);
+    int dates = 0;
+    for (std::size_t at = 0; at < call.size(); ++at) {
+        const DocumentField operand = TRY(call.value(at));
+        if (is_nullish(operand)) return null_value();
+        total = plus(total, TRY(number_or_date(call, *operand, dates)));
+    }
+    if (dates > 1 || std::isnan(total.real))
+        return call.needs("finite numbers, and at most one date");
+    return dates > 0 ? call.date_value(std::round(total.real)) : call.values().number(total);
+}
+
+FieldResult subtract_operands(OperatorCall& call) {
+    const DocumentField left = TRY(call.value(0)), right = TRY(call.value(1));
+    if (is_nullish(left) || is_nullish(right)) return null_value();
+    int left_dates = 0, right_dates = 0;
+    const Number from = TRY(number_or_date(call, *left, left_dates));
+    const Number term = TRY(number_or_date(call, *right, right_dates));
+    if (left_dates == right_dates) return call.values().number(minus(from, term));
+    if (right_dates > 0) return call.needs("a date from which to subtract a date");
+    return call.date_value(from.real - std::round(term.real));
+}
+
+FieldResult multiply_operands(OperatorCall& call) {
+    Number total = Number::whole(1);
     for (std::size_t at = 0; at < call.size(); ++at) {
         const DocumentField operand = TRY(call.nullable(at, JsonKind::kNumber));
         if (!operand) return null_value();
-        total = TRY(combine(total, Number::of(*operand)));
+        total = times(total, Number::of(*operand));
     }
     return call.values().number(total);
 }
@@ -88,21 +108,13 @@ FieldResult absolute_value(OperatorCall& call) {
     const DocumentField operand = TRY(call.nullable(0, JsonKind::kNumber));
     if (!operand) return null_value();
     const Number number = Number::of(*operand);
-    return call.values().number(number.real < 0 ? TRY(minus(Number::whole(0), number)) : number);
-}
-
-Result<Numeric> round_half_to_even(const Numeric& value, int places) {
-    Numeric down = truncate_numeric(value, places), away = round_numeric(value, places);
-    if (compare_numerics(TRY(add_numerics(down, away)), TRY(add_numerics(value, value))) != 0)
-        return away;
-    const BigInteger units = down.magnitude() / big_power_of_ten(down.scale - places);
-    return units % 2 == 0 ? down : away;
+    return call.values().number(number.real < 0 ? minus(Number::whole(0), number) : number);
 }
 
 /// MongoDB rounds the binary value, not its shortest decimal form (findings/mongodb-trunc-loses-a-digit.sh).
 template <bool truncates>
 FieldResult to_places(OperatorCall& call) {
-    constexpr int kDecimal128Digits = 34, kMinPlaces = -20, kMaxPlaces = 100;
+    constexpr int kMinPlaces = -20, kMaxPlaces = 100;
     const DocumentField operand = TRY(call.nullable(0, JsonKind::kNumber));
     if (!operand) return null_value();
     int places = 0;
@@ -116,13 +128,19 @@ FieldResult to_places(OperatorCall& call) {
     const Number number = Number::of(*operand);
     if (!std::isfinite(number.real) || (number.integer && places >= 0))
         return call.values().number(number);
-    const Numeric exact = number.integer ? Numeric::of(*number.integer)
-                                         : double_to_numeric(number.real, kDecimal128Digits);
-    if (places >= exact.scale) return call.values().number(number);
-    const Numeric result =
-        truncates ? truncate_numeric(exact, places) : TRY(round_half_to_even(exact, places));
-    return call.values().number(
-        {numeric_to_double(result), number.integer ? numeric_to_int64(result) : std::nullopt});
+    if (places >= 0) {
+        // fmt rounds half to even. With all 1,074 places, it does not round.
+        const std::string text = fmt::format("{:.{}f}", number.real, truncates ? 1074 : places);
+        const std::size_t end = std::min(text.find('.'), text.size()) + 1 + places;
+        return call.values().number({number_or_zero<double>(text.substr(0, end))});
+    }
+    // A long double holds every 64-bit integer.
+    const long double unit = std::pow(10.0L, -places);
+    const long double units = number.integer ? *number.integer / unit : number.real / unit;
+    const long double result = (truncates ? std::trunc(units) : std::nearbyint(units)) * unit;
+    if (number.integer && std::abs(result) <= INT64_MAX)
+        return call.values().integer(static_cast<std::int64_t>(result));
+    return call.values().number({static_cast<double>(result)});
 }
 
 template <bool is_average>
@@ -144,6 +162,8 @@ FieldResult convert_to_number(OperatorCall& call) {
         converted = exact_number<T>(std::is_integral_v<T> ? text.substr(0, text.find('.')) : text);
     } else if (value->kind() == JsonKind::kString) {
         converted = exact_number<T>(value->text().substr(value->text().starts_with('+')));
+        if (!converted && sizeof(T) == 8 && call.date(*value).ok())
+            converted = static_cast<T>(call.date(*value).value());
     } else if (value->is_scalar()) {
         converted = value->kind() == JsonKind::kTrue;
     }
@@ -155,12 +175,11 @@ FieldResult convert_to_number(OperatorCall& call) {
 }
 
 constexpr OperatorDefinition kNumberOperators[] = {
-    {"$add", fold_numbers<plus, 0>, 0, OperatorDefinition::kMany},
-    {"$multiply", fold_numbers<times, 1>, 0, OperatorDefinition::kMany},
-    {"$subtract", two_numbers<minus>, 2, 2},
+    {"$add", add_operands, 0, OperatorDefinition::kMany},
+    {"$multiply", multiply_operands, 0, OperatorDefinition::kMany},
+    {"$subtract", subtract_operands, 2, 2},
     {"$divide", two_numbers<divided>, 2, 2},
     {"$mod", two_numbers<modulus>, 2, 2},
-    {"$pow", two_numbers<raised>, 2, 2},
     {"$abs", absolute_value},
     {"$ceil", one_number<::ceil, true>},
     {"$floor", one_number<::floor, true>},

@@ -36,6 +36,10 @@ class OperatorCall {
     Result<JsonbView> expect(DocumentField value, JsonKind kind) const;
     /// Returns the value of a number without a fraction, which must fit in 32 bits and be at least `minimum`.
     Result<std::int64_t> integer(DocumentField value, std::int64_t minimum = INT32_MIN) const;
+    /// Returns the milliseconds since 1970 of a date, which is an ISO 8601 string.
+    Result<std::int64_t> date(JsonbView value) const;
+    /// Returns the inverse of date(). Drops fractions of a millisecond.
+    FieldResult date_value(double milliseconds);
     /// Returns the error 22023 for an operand that is not `expected`, such as "a positive number".
     Error needs(std::string_view expected) const;
     /// Like compare_document_values(), but a missing field sorts before null. Can be cancelled.

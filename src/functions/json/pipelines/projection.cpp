@@ -96,12 +96,6 @@ Result<Projection> Projection::parse(JsonbView source, Syntax syntax, Dependenci
     return Parser(syntax, dependencies).parse(source);
 }
 
-bool Projection::keeps(std::string_view name) const {
-    const auto child = root_.children.find(name);
-    if (child == root_.children.end()) return !includes_;
-    return includes_ && child->second.children.empty() && !child->second.computes;
-}
-
 FieldResult Projection::apply(JsonbView document, Evaluator& evaluator) const {
     return TRY(project(document, root_, 0, evaluator)).value_or(document);
 }

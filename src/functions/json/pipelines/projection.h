@@ -22,8 +22,6 @@ class Projection {
 
     /// Returns the projection of `document`. REQUIRES: `evaluator` was started with it.
     FieldResult apply(JsonbView document, Evaluator& evaluator) const;
-    /// Returns whether the top-level field `name` is the same in every document and in its projection.
-    bool keeps(std::string_view name) const;
 
   private:
     /// A tree of the listed paths. A path ends at a node without children.

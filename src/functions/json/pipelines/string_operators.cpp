@@ -4,17 +4,10 @@
 #include "functions/json/pipelines/operators.h"
 #include "functions/regex/regex.h"
 #include "types/text/utf8.h"
+#include "types/type_parts.h"
 
 namespace aerolith::pipelines {
 namespace {
-
-/// Like text.find(), but takes linear time for every input. REQUIRES: from <= text.size().
-std::size_t find_substring(std::string_view text, std::string_view wanted, std::size_t from) {
-    const void* found =
-        memmem(text.data() + from, text.size() - from, wanted.data(), wanted.size());
-    return found ? static_cast<std::size_t>(static_cast<const char*>(found) - text.data())
-                 : text.npos;
-}
 
 /// Evaluates an operand for which null stands for an empty string, and a number for up to six digits.
 Result<std::string> coerced_text(OperatorCall& call, std::size_t at) {
@@ -27,21 +20,9 @@ Result<std::string> coerced_text(OperatorCall& call, std::size_t at) {
 }
 
 /// MongoDB changes the case of ASCII letters only.
-std::string with_ascii_case(std::string text, bool is_upper) {
-    for (char& c : text)
-        if (is_upper ? c >= 'a' && c <= 'z' : c >= 'A' && c <= 'Z') c ^= 'a' ^ 'A';
-    return text;
-}
-
-template <bool is_upper>
+template <std::string (*convert)(std::string_view)>
 FieldResult change_letter_case(OperatorCall& call) {
-    return call.values().string(with_ascii_case(TRY(coerced_text(call, 0)), is_upper));
-}
-
-FieldResult compare_ignoring_case(OperatorCall& call) {
-    const std::string left = with_ascii_case(TRY(coerced_text(call, 0)), true);
-    const int order = left.compare(with_ascii_case(TRY(coerced_text(call, 1)), true));
-    return call.values().integer((order > 0) - (order < 0));
+    return call.values().string(convert(TRY(coerced_text(call, 0))));
 }
 
 FieldResult concatenate_strings(OperatorCall& call) {
@@ -84,21 +65,16 @@ FieldResult substring_of_bytes(OperatorCall& call) {
     return call.values().string(std::string_view(text).substr(first, count));
 }
 
-FieldResult index_of_substring(OperatorCall& call) {
-    const DocumentField input = TRY(call.nullable(0, JsonKind::kString));
-    if (!input) return null_value();
-    const std::string_view text = input->text();
-    const std::string_view wanted = TRY(call.required(1, JsonKind::kString)).text();
-    std::int64_t bounds[] = {0, INT32_MAX};
-    for (std::size_t at = 2; at < call.size(); ++at) {
-        const DocumentField bound = TRY(call.value(at));
-        bounds[at - 2] = TRY(call.integer(bound, 0));
+/// Returns the parts of `text` around each nonempty `separator`. Unlike find(), memmem() takes linear time.
+std::vector<std::string_view> parts_between(std::string_view text, std::string_view separator) {
+    std::vector<std::string_view> parts;
+    while (void* found = memmem(text.data(), text.size(), separator.data(), separator.size())) {
+        parts.emplace_back(text.data(), static_cast<const char*>(found));
+        text.remove_prefix(parts.back().size() + separator.size());
+        frequent_stop_point();
     }
-    if (text.empty() && wanted.empty() && bounds[0] == 0) return call.values().integer(0);
-    const std::size_t found =
-        find_substring(text, wanted, character_offset(text, static_cast<std::size_t>(bounds[0])));
-    const auto index = static_cast<std::int64_t>(count_characters(text.substr(0, found)));
-    return call.values().integer(found < text.size() && index < bounds[1] ? index : -1);
+    parts.push_back(text);
+    return parts;
 }
 
 FieldResult split_string(OperatorCall& call) {
@@ -108,34 +84,20 @@ FieldResult split_string(OperatorCall& call) {
     const std::string_view separator = TRY(call.expect(second, JsonKind::kString)).text();
     if (separator.empty()) return call.needs("a nonempty separator");
     Items parts;
-    for (std::size_t start = 0, end = 0; end != text.npos; start = end + separator.size()) {
-        end = find_substring(text, separator, start);
-        parts.push_back(*TRY(call.values().string(text.substr(start, end - start))));
-    }
+    for (const std::string_view part : parts_between(text, separator))
+        parts.push_back(*TRY(call.values().string(part)));
     return call.values().array(parts);
 }
 
-template <bool replaces_all>
 FieldResult replace_substrings(OperatorCall& call) {
     const DocumentField input = TRY(call.nullable(0, JsonKind::kString));
     const DocumentField wanted = TRY(call.nullable(1, JsonKind::kString));
     const DocumentField replacement = TRY(call.nullable(2, JsonKind::kString));
     if (!input || !wanted || !replacement) return null_value();
-    const std::string_view text = input->text();
-    std::string result;
-    WorkCounter work;
-    std::size_t copied = 0;
-    for (std::size_t from = 0; from <= text.size(); work.add()) {
-        const std::size_t found = find_substring(text, wanted->text(), from);
-        if (found == text.npos) break;
-        result.append(text.substr(copied, found - copied)).append(replacement->text());
-        TRY(check_value_size(result.size()));
-        from = copied = found + wanted->text().size();
-        if (!replaces_all) break;
-        // An empty string is found before each character, and at the end.
-        if (from == found) from += from < text.size() ? utf8_length(text[from]) : 1;
-    }
-    return call.values().string(result.append(text.substr(copied)));
+    if (wanted->text().empty()) return not_supported("$replaceAll of an empty string");
+    const std::vector<std::string_view> parts = parts_between(input->text(), wanted->text());
+    TRY(check_value_size((parts.size() - 1) * replacement->text().size()));
+    return call.values().string(fmt::to_string(fmt::join(parts, replacement->text())));
 }
 
 template <bool trims_start, bool trims_end>
@@ -189,18 +151,15 @@ FieldResult convert_to_string(OperatorCall& call) {
 
 constexpr OperatorDefinition kStringOperators[] = {
     {"$concat", concatenate_strings, 0, OperatorDefinition::kMany},
-    {"$toLower", change_letter_case<false>},
-    {"$toUpper", change_letter_case<true>},
-    {"$strcasecmp", compare_ignoring_case, 2, 2},
+    {"$toLower", change_letter_case<with_ascii_lower>},
+    {"$toUpper", change_letter_case<with_ascii_upper>},
     {"$strLenCP", string_length<true>},
     {"$strLenBytes", string_length<false>},
     {"$substrCP", substring_of_characters, 3, 3},
     {"$substrBytes", substring_of_bytes, 3, 3},
     {"$substr", substring_of_bytes, 3, 3},
-    {"$indexOfCP", index_of_substring, 2, 4},
     {"$split", split_string, 2, 2},
-    {"$replaceOne", replace_substrings<false>, 3, 0, {"input", "find", "replacement"}},
-    {"$replaceAll", replace_substrings<true>, 3, 0, {"input", "find", "replacement"}},
+    {"$replaceAll", replace_substrings, 3, 0, {"input", "find", "replacement"}},
     {"$trim", trim_string<true, true>, 1, 0, {"input", "chars"}},
     {"$ltrim", trim_string<true, false>, 1, 0, {"input", "chars"}},
     {"$rtrim", trim_string<false, true>, 1, 0, {"input", "chars"}},

@@ -29,6 +29,16 @@ Items items_of(JsonbView array) {
     return items;
 }
 
+void sort_distinct(Items& items) {
+    WorkCounter work;
+    const auto precedes = [&](JsonbView left, JsonbView right) {
+        work.add(left.bytes().size() + right.bytes().size());
+        return compare_document_values(left, right) < 0;
+    };
+    std::sort(items.begin(), items.end(), precedes);
+    items.erase(std::unique(items.begin(), items.end(), std::not_fn(precedes)), items.end());
+}
+
 std::string_view bson_type_name(DocumentField value) {
     constexpr std::string_view kNames[] = {"null",   "bool",  "bool",  "double",
                                            "string", "array", "object"};  // by JsonKind

@@ -40,6 +40,8 @@ inline bool is_truthy(DocumentField value) {
 }
 /// Returns the elements of an array.
 Items items_of(JsonbView array);
+/// Sorts `items` in MongoDB's order, and removes repetitions. Can be cancelled.
+void sort_distinct(Items& items);
 /// Returns the name of the value's BSON type, such as "long", or "missing".
 std::string_view bson_type_name(DocumentField value);
 
@@ -100,7 +102,7 @@ class ValueArena {
 Status check_value_size(std::size_t bytes);
 
 /// Returns a time in milliseconds since 1970 in the form "2021-01-03T04:05:06.007Z", which stands for a BSON date.
-/// Returns nullopt outside the years 0 to 9999.
+/// Returns nullopt outside the years 1 to 9999.
 std::optional<std::string> iso_date_text(std::int64_t milliseconds);
 
 }  // namespace aerolith::pipelines
