@@ -26,7 +26,7 @@ measure() {
 }
 
 for server in ours pg; do
-    sql $server -c 'CREATE TABLE spot (id int PRIMARY KEY); CREATE TABLE road (a int, n int, b int, PRIMARY KEY (a, b, n))' \
+    sql $server -c 'CREATE TABLE spot (id int PRIMARY KEY); CREATE TABLE road (a int, lane int, b int, PRIMARY KEY (a, b, lane))' \
         -c "INSERT INTO spot SELECT generate_series(0, $vertices - 1)" \
         -c "INSERT INTO road SELECT n / 10, n % 10, abs(hashint4(n)::bigint) % $vertices FROM generate_series(0, $edges - 1) n" \
         -c 'CREATE INDEX road_backwards ON road (b, a)' -c 'VACUUM ANALYZE'

@@ -15,4 +15,9 @@ Result<std::shared_ptr<const ast::PropertyGraph>> decode_property_graph(
     return Definition(query, &from[0]->as<ast::PropertyGraph>());
 }
 
+Status require_property_graph(const RelationDescriptor& relation) {
+    if (TRY(decode_property_graph(relation))) return {};
+    return error(SqlState::kWrongObjectType, "\"{}\" is not a property graph", relation.name);
+}
+
 }  // namespace aerolith

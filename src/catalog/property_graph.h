@@ -12,5 +12,7 @@ namespace aerolith {
 /// any other relation. The names in it are symbols of `relation.query`.
 Result<std::shared_ptr<const ast::PropertyGraph>> decode_property_graph(
     const RelationDescriptor& relation);
+/// Fails with 42809 unless `relation` is a property graph.
+Status require_property_graph(const RelationDescriptor& relation);
 
 }  // namespace aerolith

@@ -89,11 +89,11 @@ def label_expression(labels, depth=0):
 def element(variable, labels):
     """Returns the contents of an element pattern, and its condition on the row `variable`."""
     text, conditions = variable, ["true"]
-    if pick.random() < 0.4:
+    if pick.random() < 0.25:
         pattern, condition = label_expression(labels)
         text += pick.choice([":", " IS "]) + pattern
         conditions.append(condition.format(variable))
-    if pick.random() < 0.35:
+    if pick.random() < 0.3:
         named = [f"name = '{pick.choice('ab')}{pick.randrange(SMALL)}'"] * 2 if labels is VERTEX_LABELS else []
         conditions.append(f"{variable}." + pick.choice(named + [f"w {pick.choice(['<', '>', '<>'])} {pick.randrange(5)}"]))
         text += " WHERE " + conditions[-1]
@@ -108,39 +108,35 @@ def edge(variable):
     return pick.choice([(f"-[{filler}]->", right)] * 2 + [(f"<-[{filler}]-", left), (f"-[{filler}]-", f"{right} UNION ALL {left} AND s <> d")])
 
 
-def repetition(number, mode, is_shortest):
+def repetition(number, is_shortest):
     """Returns a quantified pattern, and a query for its paths (l, r, length, names)."""
     pattern, step = edge(f"e{number}")
     length = 1
-    if not mode and pick.random() < 0.3:
+    if pick.random() < 0.3:
         (middle, condition), (second, next_step) = element(f"m{number}", VERTEX_LABELS), edge(f"f{number}")
         pattern, length = f"({pattern}({middle}){second})", 2
         step = (f"SELECT x.l, y.r, x.name FROM ({step}) x JOIN vertices m{number} ON m{number}.name = x.r AND {condition} "
                 f"JOIN ({next_step}) y ON y.l = x.r")
     low = pick.randint(0, 2)
-    high = None if is_shortest and pick.random() < 0.6 else low + pick.randint(0, (4 if mode else 2) // length)
+    high = None if is_shortest and pick.random() < 0.6 else low + pick.randint(0, 2 // length)
     pattern += {(0, None): "*", (1, None): "+"}.get((low, high), f"{{{low},{'' if high is None else high}}}")
     most = 3 * SMALL + low if high is None else high
-    allowed = {"": "true", "TRAIL": "s.name <> ALL (used)", "ACYCLIC": "s.r <> ALL (seen)",
-               "SIMPLE": "s.r <> ALL (seen[2:]) AND (n = 0 OR w.l <> w.r)"}[mode]
-    history = "seen, used" if is_shortest else "seen || s.r, used || s.name"
-    return pattern, (f"WITH RECURSIVE w(l, r, n, seen, used) AS (SELECT name, name, 0, ARRAY[name], '{{}}'::text[] FROM vertices UNION "
-                     f"{'' if is_shortest else 'ALL'} SELECT w.l, s.r, n + 1, {history} FROM w JOIN ({step}) s ON s.l = w.r "
-                     f"WHERE n < {most} AND {allowed}) "
+    return pattern, (f"WITH RECURSIVE w(l, r, n, used) AS (SELECT name, name, 0, '{{}}'::text[] FROM vertices UNION "
+                     f"{'' if is_shortest else 'ALL'} SELECT w.l, s.r, n + 1, used{'' if is_shortest else ' || s.name'} "
+                     f"FROM w JOIN ({step}) s ON s.l = w.r WHERE n < {most}) "
                      f"SELECT l, r, n * {length} length, nullif(array_to_string(used, ','), '') AS name FROM w WHERE n >= {low}")
 
 
 def generated_queries():
     """Returns a query with GRAPH_TABLE, and an equivalent one without."""
-    prefix = pick.choice(["", "", "", "ANY SHORTEST", "ANY SHORTEST", "TRAIL", "ACYCLIC", "SIMPLE"])
+    prefix = pick.choice(["", "ANY SHORTEST"])
     is_shortest = prefix == "ANY SHORTEST"
-    mode = "" if is_shortest else prefix
     filler, condition = element("v0", VERTEX_LABELS)
     pattern, tables, conditions = f"({filler})", ["vertices v0"], [condition]
     variables, lengths, ours, theirs, searches = ["v0"], ["0"], [], [], 0
-    for number in range(1 if mode else pick.choice([1, 1, 2, 3])):
-        if mode or (searches < 2 and pick.random() < 0.5):
-            text, query = repetition(number, mode, is_shortest)
+    for number in range(pick.choice([1, 1, 2, 3])):
+        if searches < 2 and pick.random() < 0.6:
+            text, query = repetition(number, is_shortest)
             searches += 1
             lengths.append(f"h{number}.length")
             ours.append(f"string_agg(e{number}.name, ',')")
@@ -181,8 +177,8 @@ def searches_by_networkx(cursor, vertices, count):
                 for target, length in networkx.single_source_shortest_path_length(graph, source, bound).items() if to_all or target in targets])
         near = pick.choice(list(networkx.single_source_shortest_path_length(directed, sources[0], 6)))
         if near != sources[0]:
-            yield (f"SELECT * FROM GRAPH_TABLE (g MATCH ACYCLIC (x:a WHERE x.id = {sources[0]})-[e:aa]->{{1,6}}(y:a WHERE y.id = {near}) "
-                   "COLUMNS (array_agg(e.d)::text))",
+            yield (f"SELECT * FROM GRAPH_TABLE (g MATCH (x:a WHERE x.id = {sources[0]})-[e:aa]->{{1,6}}(y:a WHERE y.id = {near}) "
+                   "WHERE count(DISTINCT e.d) = count(e) AND x.id <> ALL (array_agg(e.d)) COLUMNS (array_agg(e.d)::text))",
                    [("{" + ",".join(str(step[1]) for step in path) + "}",) for path in networkx.all_simple_edge_paths(directed, sources[0], near, 6)])
     yield ("SELECT min(id), count(*) FROM weakly_connected_component(g, a, aa) GROUP BY componentid",
            [(min(component), len(component)) for component in networkx.weakly_connected_components(directed)])
@@ -215,7 +211,7 @@ def main():
     views = []
     for number in range(count):
         if number % 50 == 0:
-            fill(cursor, SMALL, {table: pick.randint(2, 5) for table in ("aa", "ab", "ba", "bc", "ca")})
+            fill(cursor, SMALL, {table: pick.randint(3, 6) for table in ("aa", "ab", "ba", "bc", "ca")})
         query, equivalent = generated_queries()
         compare(query, rows(cursor, query), rows(cursor, equivalent))
         if number >= count - 50:
@@ -225,7 +221,8 @@ def main():
         cursor.execute(f"CREATE VIEW view{number} AS {query}")
     expected = [rows(cursor, query) for query in views]
     cursor.execute("ALTER TABLE a RENAME name TO title; ALTER TABLE aa RENAME s TO source; ALTER TABLE b RENAME TO v0")
-    dump = subprocess.run(["pg_dump", "graphs"], check=True, stdout=subprocess.PIPE).stdout
+    dump = subprocess.run(["pg_dump", "graphs"], check=True, stdout=subprocess.PIPE,
+                          env={**os.environ, "PGOPTIONS": "-c aerolith.announced_version=15"}).stdout
     subprocess.run(["psql", "-Xq", "-v", "ON_ERROR_STOP=1", "graphs_restored"], input=dump, check=True, stdout=subprocess.DEVNULL)
     restored = connect("graphs_restored")
     for number, query in enumerate(views):

@@ -1,4 +1,5 @@
 #include "parser/ast/alter_table.h"
+#include "catalog/property_graph.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -291,6 +292,8 @@ Status alter_relation(const ast::AlterTableStatement& statement, RelationPtr rel
                       StatementContext& context) {
     const auto check = [&]() -> Status {
         TRY(require_owner(*relation, context));
+        if (statement.object_type == ast::ObjectType::kPropertyGraph)
+            TRY(require_property_graph(*relation));
         return check_alter_target(statement, relation->kind, relation->partition_key.has_value());
     };
     TRY(check());  // before a lock request can block others

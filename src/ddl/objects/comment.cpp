@@ -1,5 +1,6 @@
 #include "parser/ast/comment.h"
 
+#include "catalog/property_graph.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/role_privileges.h"
 #include "ddl/catalog/schema_lookup.h"
@@ -143,6 +144,9 @@ Status on_database(std::string_view name, std::string text, StatementContext& co
 
 Status on_object(const ast::CommentStatement& statement, std::string text,
                  StatementContext& context) {
+    if (statement.object_type == ast::ObjectType::kPropertyGraph)
+        TRY(require_property_graph(
+            *TRY(find_relation(relation_name(statement.object.name), context))));
     if (const std::optional<RelationKind> kind = relation_kind_of(statement.object_type)) {
         const RelationPtr relation =
             TRY(find_owned_relation(relation_name(statement.object.name), *kind, context));

@@ -1,3 +1,4 @@
+#include "catalog/property_graph.h"
 #include "catalog/system_columns.h"
 #include "catalog/toast_tables.h"
 #include "ddl/access/authorize.h"
@@ -196,7 +197,7 @@ Result<std::string> execute_rename(const ast::RenameStatement& statement,
     if (statement.object_type == ast::ObjectType::kIndex ||
         (is_relation && !TRY(find_relation(statement.relation, context, true)))) {
         Catalog::IndexLocation place = TRY(find_index(statement.relation, context, true));
-        if (place.index) {
+        if (place.index && statement.object_type != ast::ObjectType::kPropertyGraph) {
             TRY(require_owner(place, context));
             TRY(require_create(place.table->schema, context));
             TRY(context.transaction().lock_relation(place.table->oid,
@@ -207,6 +208,8 @@ Result<std::string> execute_rename(const ast::RenameStatement& statement,
     }
     const RelationPtr relation = TRY(lock_owned(statement.relation, statement.if_exists, context));
     if (!relation) return alter_tag(statement.object_type);
+    if (statement.object_type == ast::ObjectType::kPropertyGraph)
+        TRY(require_property_graph(*relation));
     if (!of_relation) TRY(require_create(relation->schema, context));
     if (of_relation)
         TRY(rename_with_descendants(relation, statement, context));
@@ -266,6 +269,8 @@ Result<std::string> execute_alter_object_schema(const ast::AlterObjectSchemaStat
     }
     const RelationPtr relation = TRY(lock_owned(statement.relation, statement.if_exists, context));
     if (!relation) return alter_tag(statement.object_type);
+    if (statement.object_type == ast::ObjectType::kPropertyGraph)
+        TRY(require_property_graph(*relation));
     if (const RelationPtr owner = relation->sequence
                                       ? context.catalog().relation(relation->sequence->owner_table)
                                       : nullptr)

@@ -1,6 +1,7 @@
 #include "parser/ast/grant.h"
 
 #include "catalog/parameter_acl.h"
+#include "catalog/property_graph.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/acl_change.h"
 #include "ddl/access/authorize.h"
@@ -48,6 +49,7 @@ class Grant {
     Status one_object(const ast::ObjectReference& object) {
         switch (statement_.object_type) {
             case ast::ObjectType::kTable:
+            case ast::ObjectType::kPropertyGraph:
             case ast::ObjectType::kSequence: {
                 ast::RelationName name = relation_name(object.name);
                 if (Catalog::IndexLocation place = TRY(find_index(name, context_, true));
@@ -64,6 +66,8 @@ class Grant {
                 if (statement_.object_type == ast::ObjectType::kSequence && !relation->sequence) {
                     return wrong_object_type(relation->name, "sequence");
                 }
+                if (statement_.object_type == ast::ObjectType::kPropertyGraph)
+                    TRY(require_property_graph(*relation));
                 return on_relation(*relation);
             }
             case ast::ObjectType::kSchema:

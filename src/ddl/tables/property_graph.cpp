@@ -1,79 +1,35 @@
-// CREATE and ALTER PROPERTY GRAPH. Both make every default of the definition explicit, so that later changes of the
-// tables' columns and constraints do not affect it, and store it as the view SELECT * FROM PROPERTY GRAPH (...).
+// CREATE PROPERTY GRAPH. It makes every default of the definition explicit, so that later changes of the tables' columns
+// and constraints do not affect it, and stores it as the view SELECT FROM PROPERTY GRAPH (...).
 // features/property_graphs validates it.
 #include "catalog/property_graph.h"
 
-#include "ddl/access/authorize.h"
 #include "ddl/errors.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
-#include "planner/deparse/print_tree.h"
 
 namespace aerolith {
 namespace {
 
-/// The element tables of a graph while a statement changes them. Owns the syntax nodes that it creates.
-class GraphDraft {
+/// Supplies the defaults of a definition. Owns the syntax nodes that it creates.
+class GraphDefaults {
   public:
-    explicit GraphDraft(StatementContext& context) : context_(context) {}
+    GraphDefaults(ast::List<ast::GraphElementTable> written, StatementContext& context)
+        : context_(context), elements_(written.begin(), written.end()) {}
 
-    Status add_tables(ast::List<ast::GraphElementTable> added) {
-        const std::size_t first = elements_.size();
-        elements_.insert(elements_.end(), added.begin(), added.end());
-        const std::span fresh = std::span(elements_).subspan(first);
-        for (ast::GraphElementTable& element : fresh) {
+    Result<ast::List<ast::GraphElementTable>> complete() {
+        for (ast::GraphElementTable& element : elements_) {
             const RelationPtr table = TRY(table_of(element));
             for (const ConstraintDescriptor& constraint : table->constraints)
                 if (constraint.kind == 'p' && element.key.empty())
                     element.key = names_of(*table, constraint.columns);
-            element.labels = TRY(complete_labels(element, element.labels));
+            element.labels = TRY(complete_labels(element, *table));
         }
-        for (ast::GraphElementTable& element : fresh) {
+        for (ast::GraphElementTable& element : elements_) {
             if (!element.is_edge) continue;
             TRY(complete_endpoint(element, element.source));
             TRY(complete_endpoint(element, element.destination));
         }
-        return {};
-    }
-
-    Status alter(const ast::AlterPropertyGraphStatement& statement) {
-        using Action = ast::AlterPropertyGraphStatement::Action;
-        if (statement.action == Action::kAddTables) return add_tables(statement.elements);
-        if (statement.action == Action::kDropTables) return drop_tables(statement);
-        ast::GraphElementTable& element = *TRY(find(statement.element, statement.is_edge));
-        std::vector<ast::GraphLabel> labels(element.labels.begin(), element.labels.end());
-        const ast::List<ast::GraphLabel> given = TRY(complete_labels(element, statement.labels));
-        const auto label = std::ranges::find(labels, statement.label, &ast::GraphLabel::name);
-        if (statement.action == Action::kAddLabels) {
-            labels.insert(labels.end(), given.begin(), given.end());
-        } else if (label == labels.end()) {
-            return error(SqlState::kUndefinedObject, "element table \"{}\" has no label \"{}\"",
-                         element.alias, statement.label);
-        } else if (statement.action != Action::kDropLabel) {
-            TRY(change_properties(*label, given, statement.names));
-        } else if (labels.erase(label); labels.empty()) {
-            return error(SqlState::kInvalidObjectDefinition,
-                         "cannot drop the last label of element table \"{}\"", element.alias)
-                .hint("Add another label first, or drop the element table.");
-        }
-        element.labels = keep(std::move(labels));
-        return {};
-    }
-
-    /// Creates or replaces the view that `view` names.
-    Status store(ast::CreateViewStatement view) {
-        ast::PropertyGraph graph;
-        graph.elements = elements_;
-        const ast::TableRef* const from = &graph;
-        ast::ColumnRef star;
-        star.star = true;
-        const ast::Target all{&star};
-        ast::SelectStatement query;
-        query.targets = {&all, 1};
-        query.from = {&from, 1};
-        view.query = &query;
-        TRY(execute_create_view(view, context_));
-        return {};
+        return ast::List<ast::GraphElementTable>(elements_);
     }
 
   private:
@@ -98,15 +54,11 @@ class GraphDraft {
         return keep(std::move(names));
     }
 
-    Result<ast::GraphElementTable*> find(std::string_view alias, bool is_edge) {
-        for (ast::GraphElementTable& element : elements_)
-            if (element.alias == alias && element.is_edge == is_edge) return &element;
-        return error(SqlState::kUndefinedObject, "property graph has no {} table \"{}\"",
-                     is_edge ? "edge" : "vertex", alias);
-    }
-
     Status complete_endpoint(const ast::GraphElementTable& edge, ast::GraphEndpoint& endpoint) {
-        ast::GraphElementTable& vertex = *TRY(find(endpoint.vertex.name, false));
+        const auto found =
+            std::ranges::find(elements_, endpoint.vertex.name, &ast::GraphElementTable::alias);
+        if (found == elements_.end() || found->is_edge) return {};  // fails the validation
+        ast::GraphElementTable& vertex = *found;
         if (endpoint.columns.empty()) {
             const RelationPtr from = TRY(table_of(edge)), to = TRY(table_of(vertex));
             const auto leads_there = [&](const ConstraintDescriptor& constraint) {
@@ -127,12 +79,11 @@ class GraphDraft {
         return {};
     }
 
-    Result<std::vector<ast::Target>> all_columns(const ast::GraphElementTable& element,
+    Result<std::vector<ast::Target>> all_columns(const RelationDescriptor& table,
                                                  ast::List<ast::Identifier> excluded) {
-        const RelationPtr table = TRY(table_of(element));
-        for (const ast::Identifier& column : excluded) TRY(get_column(*table, column.name));
+        for (const ast::Identifier& column : excluded) TRY(get_column(table, column.name));
         std::vector<ast::Target> properties;
-        for (const ColumnDescriptor& column : table->columns) {
+        for (const ColumnDescriptor& column : table.columns) {
             if (column.dropped || std::ranges::count(excluded, column.name, &ast::Identifier::name))
                 continue;
             ast::ColumnRef reference;
@@ -143,11 +94,11 @@ class GraphDraft {
     }
 
     Result<ast::List<ast::GraphLabel>> complete_labels(const ast::GraphElementTable& element,
-                                                       ast::List<ast::GraphLabel> given) {
+                                                       const RelationDescriptor& table) {
         std::vector<ast::GraphLabel> labels;
-        for (const ast::GraphLabel& label : given) {
+        for (const ast::GraphLabel& label : element.labels) {
             std::vector<ast::Target> properties(label.properties.begin(), label.properties.end());
-            if (label.has_all_columns) properties = TRY(all_columns(element, label.excluded));
+            if (label.has_all_columns) properties = TRY(all_columns(table, label.excluded));
             for (ast::Target& property : properties)
                 if (const auto* column = property.expr->try_as<ast::ColumnRef>();
                     column && !column->star && property.alias.empty())
@@ -158,63 +109,10 @@ class GraphDraft {
         return keep(std::move(labels));
     }
 
-    Status change_properties(ast::GraphLabel& label, ast::List<ast::GraphLabel> added,
-                             ast::List<ast::Identifier> dropped) {
-        std::vector<ast::Target> properties(label.properties.begin(), label.properties.end());
-        for (const ast::GraphLabel& list : added)
-            properties.insert(properties.end(), list.properties.begin(), list.properties.end());
-        for (const ast::Identifier& name : dropped)
-            if (!std::erase_if(properties, [&](const auto& one) { return one.alias == name.name; }))
-                return error(SqlState::kUndefinedObject, "label \"{}\" has no property \"{}\"",
-                             label.name, name.name);
-        label.properties = keep(std::move(properties));
-        return {};
-    }
-
-    Status drop_tables(const ast::AlterPropertyGraphStatement& statement) {
-        for (const ast::Identifier& dropped : statement.names) {
-            TRY(find(dropped.name, statement.is_edge));
-            const auto refers = [&](const ast::GraphElementTable& edge) {
-                return edge.source.vertex.name == dropped.name ||
-                       edge.destination.vertex.name == dropped.name;
-            };
-            if (const auto edge = std::ranges::find_if(elements_, refers);
-                edge != elements_.end() && statement.behavior != ast::DropBehavior::kCascade)
-                return error(SqlState::kDependentObjectsStillExist,
-                             "cannot drop vertex table \"{}\" because edge table \"{}\" depends on "
-                             "it",
-                             dropped.name, edge->alias)
-                    .hint("Use CASCADE to drop its edge tables too.");
-            std::erase_if(elements_, [&](const ast::GraphElementTable& element) {
-                return element.alias == dropped.name || refers(element);
-            });
-        }
-        return {};
-    }
-
     StatementContext& context_;
     std::vector<ast::GraphElementTable> elements_;
     std::vector<std::shared_ptr<const void>> kept_;
 };
-
-/// The stored tree has the names that the tables and columns had when it was created. Printing yields the current ones.
-Status change_property_graph(const ast::AlterPropertyGraphStatement& statement,
-                             const RelationDescriptor& graph, StatementContext& context) {
-    const std::string text = TRY(print_tree(*graph.query, &graph,
-                                            {.names = {context.catalog(), context.search_path()},
-                                             .eval = context.eval(),
-                                             .has_standard_formats = true}));
-    const std::vector<RawStatement> parsed = TRY(Parser().parse(text));
-    const ast::TableRef& item = *parsed.front().statement->as<ast::SelectStatement>().from[0];
-    GraphDraft draft(context);
-    TRY(draft.add_tables(item.as<ast::PropertyGraph>().elements));
-    TRY(draft.alter(statement));
-    const std::string schema = context.catalog().schema(graph.schema)->name;
-    ast::CreateViewStatement view;
-    view.view = {.schema = schema, .name = graph.name};
-    view.replace = true;
-    return draft.store(view);
-}
 
 }  // namespace
 
@@ -233,38 +131,26 @@ Result<std::string> execute_create_property_graph(
                                            "relation \"{}\" already exists", existing->name)));
             return tag;
         }
-        if (!TRY(decode_property_graph(*existing)))
-            return wrong_object_type(existing->name, "property graph");
+        TRY(require_property_graph(*existing));
     }
-    GraphDraft draft(context);
-    TRY(draft.add_tables(statement.elements));
+    GraphDefaults defaults(statement.elements, context);
+    ast::PropertyGraph graph;
+    graph.elements = TRY(defaults.complete());
+    const ast::TableRef* const from = &graph;
+    ast::SelectStatement query;
+    query.from = {&from, 1};
     ast::CreateViewStatement view;
     view.view = statement.graph;
     view.persistence = statement.persistence;
     view.replace = statement.replace;
-    TRY(draft.store(view));
+    view.query = &query;
+    TRY(execute_create_view(view, context));
     return tag;
 }
 
-Result<std::string> execute_alter_property_graph(const ast::AlterPropertyGraphStatement& statement,
-                                                 StatementContext& context) {
-    const std::string tag = "ALTER PROPERTY GRAPH";
-    RelationPtr graph;
-    for (Oid locked = kInvalidOid;;) {
-        graph = TRY(find_relation(statement.graph, context, statement.if_exists));
-        if (!graph) {
-            skip_notice("relation", statement.graph.name, context);
-            return tag;
-        }
-        if (!TRY(decode_property_graph(*graph)))
-            return wrong_object_type(graph->name, "property graph");
-        TRY(require_owner(*graph, context));
-        if (std::exchange(locked, graph->oid) == graph->oid) break;
-        TRY(context.lock_latest(locked, RelationLockMode::kAccessExclusive));
-    }
-    if (Status changed = change_property_graph(statement, *graph, context); !changed.ok())
-        return without_position(changed.take_error());
-    return tag;
+Result<std::string> execute_alter_property_graph(const ast::AlterPropertyGraphStatement&,
+                                                 StatementContext&) {
+    UNREACHABLE();  // the parser rejects these forms
 }
 
 }  // namespace aerolith

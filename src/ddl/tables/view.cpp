@@ -1,11 +1,13 @@
 #include "catalog/object_lookup.h"
+#include "catalog/property_graph.h"
+#include "catalog/tree_owners.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/dependency_lock.h"
 #include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
-#include "ddl/tables/graph_readers.h"
 #include "ddl/tables/relation_oids.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/stored_type.h"
@@ -50,6 +52,27 @@ Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor
                          collation_head(collation(view), catalog).name);
     }
     return {};
+}
+
+/// A stored query depends on the labels and properties of a graph, which the columns of its view do not represent.
+Status check_graph_has_no_readers(const RelationDescriptor& graph, StatementContext& context) {
+    // Finds the readers that were created during the wait for the lock. A concurrent change of the graph still conflicts.
+    const std::uint64_t read_at = context.catalog().read_at();
+    TRY(lock_for_dependency(graph.oid, true, context));
+    TRY(context.refresh_catalog());
+    context.store().set_read_at(read_at);
+    std::string_view reader;
+    for (const auto& [oid, relation] : context.catalog().relations())
+        for (const OwnedTree& owned : trees_of(*relation))
+            if (depends_on(owned.tree, {graph.oid})) reader = owned.name;
+    for (const auto& [oid, routine] : context.catalog().routines())
+        for (const StoredTree& tree : routine->descriptor.statements)
+            if (depends_on(tree, {graph.oid})) reader = routine->descriptor.name;
+    if (reader.empty()) return {};
+    return error(SqlState::kDependentObjectsStillExist,
+                 "cannot replace property graph \"{}\" because \"{}\" depends on it", graph.name,
+                 reader)
+        .hint("Drop the dependent object first, and create it again afterwards.");
 }
 
 /// A view that reads a temporary relation is temporary too.
@@ -142,8 +165,6 @@ Result<std::string> execute_create_view(const ast::CreateViewStatement& statemen
     // The clause follows the WITH list in the statement, and so it does in pg_class.reloptions.
     if (statement.check_option != ast::ViewCheckOption::kNone)
         std::ranges::rotate(view.options, view.options.begin() + 1);
-    GraphReaders readers;
-    if (statement.replace) TRY(readers.lock(view.schema, view.name, context));
     RelationPtr existing = context.catalog().find_relation(view.schema, view.name);
     if (existing && statement.replace) {
         if (existing->kind != RelationKind::kView) return wrong_object_type(view.name, "view");
@@ -160,12 +181,12 @@ Result<std::string> execute_create_view(const ast::CreateViewStatement& statemen
         view.row_type = existing->row_type;
         view.row_array = existing->row_array;
         TRY(context.transaction().lock_relation(view.oid, RelationLockMode::kAccessExclusive));
+        if (TRY(decode_property_graph(*existing))) TRY(check_graph_has_no_readers(view, context));
     } else {
         TRY(allocate_relation_oids(view, context));
         TRY(claim_relation_name(view.schema, view.name, view.oid, context));
     }
     TRY(context.save(view));
-    TRY(readers.check_unchanged(context));
     if (existing && column_blocking_reshape(view.row_type, context.catalog()).empty())
         TRY(reshape_stored_values(view.row_type, existing->columns, view.columns, context));
     return std::string("CREATE VIEW");

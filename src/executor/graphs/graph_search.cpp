@@ -94,7 +94,6 @@ class GraphSearchOperator final : public Operator {
     }
 
   private:
-    using Paths = GraphSearchRules::Paths;
     static constexpr std::uint32_t kNone = StepGraph::kNone;
     static constexpr StepGraph::Way kAhead = StepGraph::kForward;
 
@@ -110,14 +109,11 @@ class GraphSearchOperator final : public Operator {
             graph.number_vertices(select_columns(rows, node_.start));
         TRY(loader_.load(starts));
         if (loader_.target_count() == 0) return false;
-        if (rules_.paths != Paths::kWalks && rules_.paths != Paths::kShortest)
-            is_on_path_.assign(
-                rules_.paths == Paths::kTrails ? graph.step_count() : graph.vertex_count(), false);
         PathWriter paths(node_, graph, rows, target, context_.eval);
         for (std::uint32_t row = 0; row < rows.size; ++row) {
-            const bool goes_on =
-                TRY(rules_.paths == Paths::kShortest ? find_shortest(graph, row, starts[row], paths)
-                                                     : find_all(graph, row, starts[row], paths));
+            const bool goes_on = TRY(rules_.paths == GraphSearchRules::Paths::kShortest
+                                         ? find_shortest(graph, row, starts[row], paths)
+                                         : find_all(graph, row, starts[row], paths));
             if (!goes_on) return false;
         }
         return paths.flush();
@@ -127,8 +123,7 @@ class GraphSearchOperator final : public Operator {
     Result<bool> find_shortest(const StepGraph& graph, std::uint32_t row, std::uint32_t start,
                                PathWriter& paths) {
         visits_.assign(1, {start, kNone, 0});
-        visited_.clear();
-        visited_.insert(start);
+        VertexSet visited{start};
         std::size_t missing = loader_.target_count();
         for (std::size_t length = 0, begin = 0; begin < visits_.size(); ++length) {
             const std::size_t end = visits_.size();
@@ -142,13 +137,13 @@ class GraphSearchOperator final : public Operator {
                 if (--missing == 0) return true;
             }
             if (std::cmp_equal(length, rules_.max_steps)) break;
-            if (!is_long_enough) visited_.clear();
+            if (!is_long_enough) visited = VertexSet();
             for (; begin < end; ++begin) {
                 for (std::uint32_t step = graph.first_step(visits_[begin].vertex, kAhead);
                      step != kNone; step = graph.next_step(step, kAhead)) {
                     work_.add();
                     const std::uint32_t next = graph.end_of(step, kAhead);
-                    if (visited_.insert(next)) visits_.push_back({next, step, begin});
+                    if (visited.insert(next).second) visits_.push_back({next, step, begin});
                 }
             }
         }
@@ -159,42 +154,19 @@ class GraphSearchOperator final : public Operator {
     Result<bool> find_all(const StepGraph& graph, std::uint32_t row, std::uint32_t start,
                           PathWriter& paths) {
         path_.clear();
-        if (rules_.min_steps == 0 && loader_.is_target(start) &&
-            !TRY(paths.add(row, start, 0, path_)))
-            return false;
-        if (rules_.max_steps == 0) return true;
-        const bool may_repeat = rules_.paths == Paths::kWalks;
-        const bool marks_edges = rules_.paths == Paths::kTrails;
-        const auto mark_of = [&](std::uint32_t step) {
-            return is_on_path_[marks_edges ? graph.edge_of(step) : graph.end_of(step, kAhead)];
-        };
-        for (std::uint32_t step = graph.first_step(start, kAhead);
-             step != kNone || !path_.empty();) {
+        for (std::uint32_t end = start;; end = graph.end_of(path_.back(), kAhead)) {
             work_.add();
-            if (step == kNone) {
-                step = path_.back();
-                path_.pop_back();
-                if (!may_repeat) mark_of(step) = false;
-                step = graph.next_step(step, kAhead);
-                continue;
+            if (std::ssize(path_) >= rules_.min_steps && loader_.is_target(end) &&
+                !TRY(paths.add(row, end, path_.size(), path_)))
+                return false;
+            std::uint32_t step =
+                std::ssize(path_) < rules_.max_steps ? graph.first_step(end, kAhead) : kNone;
+            for (; step == kNone; path_.pop_back()) {
+                if (path_.empty()) return true;
+                step = graph.next_step(path_.back(), kAhead);
             }
-            const std::uint32_t end = graph.end_of(step, kAhead);
-            const bool is_cycle = end == start && !may_repeat && !marks_edges;
-            if (is_cycle ? rules_.paths == Paths::kSimple : may_repeat || !mark_of(step)) {
-                path_.push_back(step);
-                if (std::ssize(path_) >= rules_.min_steps && loader_.is_target(end) &&
-                    !TRY(paths.add(row, end, path_.size(), path_)))
-                    return false;
-                if (!is_cycle && std::ssize(path_) < rules_.max_steps) {
-                    if (!may_repeat) mark_of(step) = true;
-                    step = graph.first_step(end, kAhead);
-                    continue;
-                }
-                path_.pop_back();
-            }
-            step = graph.next_step(step, kAhead);
+            path_.push_back(step);
         }
-        return true;
     }
 
     const PhysicalGraphSearch& node_;
@@ -206,8 +178,6 @@ class GraphSearchOperator final : public Operator {
 
     std::vector<std::uint32_t> path_;  // steps
     std::vector<Visit> visits_;
-    VertexSet visited_;
-    std::vector<bool> is_on_path_;  // by edge for trails, and otherwise by vertex
     WorkCounter work_;
 };
 

@@ -25,8 +25,7 @@ StepGraph::StepGraph(const GraphSearchRules& rules, const std::vector<Type>& typ
     : rules_(rules),
       keys_(part_of_step(types, 0, rules.key_width)),
       values_(part_of_step(types, types.size() - rules.value_count, rules.value_count)),
-      vertex_encoder_(key_columns(keys_.types())),
-      edge_encoder_(key_columns(part_of_step(types, 2 * rules.key_width, rules.edge_width))) {}
+      vertex_encoder_(key_columns(keys_.types())) {}
 
 std::vector<std::uint32_t> StepGraph::number_vertices(const Chunk& keys) {
     std::vector<std::uint32_t> numbers;
@@ -63,14 +62,7 @@ Status StepGraph::add_steps(const Chunk& rows) {
         added.push_back(row);
     }
     if (added.empty()) return {};
-    if (rules_.edge_width > 0) {
-        const Chunk keys = select_rows(columns(2 * width, rules_.edge_width), added);
-        std::vector<std::uint32_t> numbers;
-        batch_.encode(edge_encoder_, keys.columns, keys.size);
-        edge_numbers_.find_or_insert(batch_, false, numbers);
-        edges_.insert(edges_.end(), numbers.begin(), numbers.end());
-    }
-    const Chunk values = columns(2 * width + rules_.edge_width, rules_.value_count);
+    const Chunk values = columns(2 * width, rules_.value_count);
     add_encoded_rows(select_rows(values, std::move(added)), values_);
     return {};
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <span>
 
 #include "executor/keys/key_batch.h"
@@ -8,7 +9,7 @@
 
 namespace aerolith {
 
-/// The part of a graph that a search has read so far, as adjacency lists in both directions. Vertices, steps and edges
+/// The part of a graph that a search has read so far, as adjacency lists in both directions. Vertices and steps
 /// are numbered from 0. It does not spill to disk.
 class StepGraph {
   public:
@@ -36,10 +37,7 @@ class StepGraph {
     std::uint32_t next_step(std::uint32_t step, Way way) const { return steps_[step].next[way]; }
     /// Returns the vertex that `way` reaches by the step.
     std::uint32_t end_of(std::uint32_t step, Way way) const { return steps_[step].end[way]; }
-    /// Returns the number of the step's edge, which is below step_count(). REQUIRES: the rows have the keys of edges.
-    std::uint32_t edge_of(std::uint32_t step) const { return edges_[step]; }
 
-    std::size_t vertex_count() const { return vertices_.size(); }
     std::size_t step_count() const { return steps_.size(); }
     const std::vector<Type>& key_types() const { return keys_.types(); }
     /// Returns a copy of the keys of at most kVectorSize vertices.
@@ -58,32 +56,13 @@ class StepGraph {
 
     const GraphSearchRules& rules_;
     RowStore keys_, values_;
-    KeyEncoder vertex_encoder_, edge_encoder_;
+    KeyEncoder vertex_encoder_;
     KeyBatch batch_;
-    KeyTable vertex_numbers_, edge_numbers_;
+    KeyTable vertex_numbers_;
     std::vector<Vertex> vertices_;
     std::vector<Step> steps_;
-    std::vector<std::uint32_t> edges_;
 };
 
-/// A set of vertex numbers that is cleared in constant time.
-class VertexSet {
-  public:
-    void clear() {
-        if (++generation_ == 0) *this = {};
-    }
-    bool contains(std::uint32_t vertex) const {
-        return vertex < marks_.size() && marks_[vertex] == generation_;
-    }
-    /// Returns false if the vertex was already a member.
-    bool insert(std::uint32_t vertex) {
-        if (vertex >= marks_.size()) marks_.resize(2 * std::size_t{vertex} + 1);
-        return std::exchange(marks_[vertex], generation_) != generation_;
-    }
-
-  private:
-    std::vector<std::uint32_t> marks_;
-    std::uint32_t generation_ = 1;
-};
+using VertexSet = boost::unordered_flat_set<std::uint32_t>;
 
 }  // namespace aerolith

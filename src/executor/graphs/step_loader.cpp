@@ -33,11 +33,7 @@ void StepLoader::restart(bool keeps_steps) {
 }
 
 Status StepLoader::load(const std::vector<std::uint32_t>& sources) {
-    for (Side& side : sides_) {
-        side.reached.clear();
-        side.frontier.clear();
-        side.unread.clear();
-    }
+    for (Side& side : sides_) side = Side();
     have_met_ = false;
     for (const std::uint32_t source : sources) reach(StepGraph::kForward, source);
     only_source_ = sides_[StepGraph::kForward].frontier.size() == 1 ? sources[0] : StepGraph::kNone;
@@ -78,7 +74,7 @@ Status StepLoader::search_levels() {
 void StepLoader::reach(StepGraph::Way way, std::uint32_t vertex) {
     Side& side = sides_[way];
     work_.add();
-    if (!side.reached.insert(vertex)) return;
+    if (!side.reached.insert(vertex).second) return;
     have_met_ |= sides_[1 - way].reached.contains(vertex);
     side.frontier.push_back(vertex);
     if (!graph_->is_complete(vertex, way)) side.unread.push_back(vertex);
@@ -95,7 +91,7 @@ void StepLoader::advance(StepGraph::Way way) {
 bool StepLoader::ends_at_first_meeting() const {
     return node_.rules.paths == GraphSearchRules::Paths::kShortest &&
            only_source_ != StepGraph::kNone && targets_->size() == 1 &&
-           node_.rules.min_steps <= (only_source_ == targets_->front() ? 0 : 1);
+           node_.rules.min_steps <= (only_source_ == *targets_->begin() ? 0 : 1);
 }
 
 double StepLoader::lookup_cost(StepGraph::Way way) const {
@@ -133,10 +129,8 @@ bool StepLoader::has_unread_targets() const {
 
 Status StepLoader::read_targets() {
     targets_.emplace();
-    target_set_.clear();
     CallbackSink targets([&](const Chunk& keys) {
-        for (const std::uint32_t vertex : graph_->number_vertices(keys))
-            if (target_set_.insert(vertex)) targets_->push_back(vertex);
+        for (const std::uint32_t vertex : graph_->number_vertices(keys)) targets_->insert(vertex);
         return Status();
     });
     return children_[GraphSearchRules::kTargets]->run(targets);

@@ -22,7 +22,7 @@ class StepLoader {
     Status load(const std::vector<std::uint32_t>& sources);
 
     StepGraph& graph() { return *graph_; }
-    bool is_target(std::uint32_t vertex) const { return !targets_ || target_set_.contains(vertex); }
+    bool is_target(std::uint32_t vertex) const { return !targets_ || targets_->contains(vertex); }
     /// Returns SIZE_MAX if any vertex is a target.
     std::size_t target_count() const { return targets_ ? targets_->size() : SIZE_MAX; }
     /// Returns the lines for EXPLAIN ANALYZE.
@@ -55,9 +55,7 @@ class StepLoader {
     double spent_ = 0;  // the estimated cost of the lookups so far
     std::uint64_t lookups_ = 0;
 
-    std::optional<std::vector<std::uint32_t>> targets_;
-    VertexSet target_set_;
-
+    std::optional<VertexSet> targets_;
     Side sides_[2];
     std::uint32_t only_source_ = StepGraph::kNone;
     bool have_met_ = false;

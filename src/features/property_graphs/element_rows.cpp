@@ -1,6 +1,5 @@
 #include "features/property_graphs/element_rows.h"
 
-#include "planner/bind/call/calls.h"
 #include "planner/bind/resolve.h"
 #include "planner/logical/make.h"
 #include "types/type_info.h"
@@ -9,13 +8,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::string_view kGraphConstruct = "GRAPH_TABLE";
-
-std::vector<KeySlot> key_slots(const GraphElement& element) {
-    std::vector<KeySlot> slots;
-    for (const Oid type : element.key_types)
-        slots.emplace_back(type, std::ranges::count(slots, type, &KeySlot::first));
-    return slots;
-}
 
 ExprPtr table_number(std::size_t table) {
     return make_constant(Value::int4(static_cast<std::int32_t>(table)));
@@ -59,10 +51,10 @@ class ElementUnion {
                 arm.values[{kProperty, {kInvalidOid, i}}] =
                     TRY(arm.scan.property(context_, *property));
         if (!needs_identity) return {};
-        if (element.key_types.empty())
+        if (element.key.empty())
             return error(SqlState::kObjectNotInPrerequisiteState, "edge table \"{}\" has no key",
                          element.syntax->alias)
-                .detail("TRAIL and repeated edge variables must tell edges apart.")
+                .detail("A repeated edge variable must tell edges apart.")
                 .hint("Give the edge table a KEY in the definition of the graph.");
         add_identity(kOwn, table, TRY(arm.scan.columns(context_, element.syntax->key)));
         return {};
@@ -118,7 +110,7 @@ class ElementUnion {
   private:
     /// An output column. The slot of a property has its position.
     using Field = std::pair<Role, KeySlot>;
-    static constexpr KeySlot kTableSlot{kInvalidOid, 0};
+    static inline const KeySlot kTableSlot;
     struct Arm {
         ElementScan scan;
         std::map<Field, ExprPtr> values = {};
@@ -127,7 +119,7 @@ class ElementUnion {
     void add_identity(Role role, std::size_t table, std::vector<ExprPtr> key) {
         identities_[role].tables.insert(table);
         arms_.back().values[{role, kTableSlot}] = table_number(table);
-        const std::vector<KeySlot> slots = key_slots(graph_.elements[table]);
+        const std::vector<KeySlot>& slots = graph_.elements[table].key;
         for (std::size_t i = 0; i < slots.size(); ++i)
             arms_.back().values[{role, slots[i]}] = std::move(key[i]);
     }
@@ -183,8 +175,8 @@ ElementIdentity ElementIdentity::create(BindContext& context, const GraphSchema&
                                         const ElementTables& tables) {
     ElementIdentity identity{tables, context.new_output("element_table", {type_oid::kInt4})};
     for (const std::size_t table : tables)
-        for (const KeySlot& slot : key_slots(graph.elements[table]))
-            identity.key.emplace(slot, context.new_output("key", {slot.first}));
+        for (const KeySlot& slot : graph.elements[table].key)
+            identity.key.emplace(slot, context.new_output("key", {slot.type}));
     return identity;
 }
 
@@ -217,7 +209,7 @@ Result<std::vector<ExprPtr>> same_element(BindContext& context, const GraphSchem
     for (const std::size_t table : one.tables) {
         if (!other.tables.contains(table)) continue;
         ++common;
-        for (const KeySlot& slot : key_slots(graph.elements[table])) ++users[slot];
+        for (const KeySlot& slot : graph.elements[table].key) ++users[slot];
     }
     if (common == 0) return expr_list(make_constant(Value::boolean(false)));
     std::vector<ExprPtr> conditions;
@@ -252,13 +244,13 @@ Result<ElementRows> edge_rows(BindContext& context, const GraphSchema& graph,
     return rows.finish();
 }
 
-Result<ExprPtr> multiply_add(BindContext& context, ExprPtr value, std::int64_t factor,
-                             ExprPtr addend) {
-    if (factor != 1)
-        value =
-            TRY(call_builtin(context, "int8mul",
-                             expr_list(std::move(value), make_constant(Value::int8(factor))), -1));
-    return call_builtin(context, "int8pl", expr_list(std::move(value), std::move(addend)), -1);
+ExprPtr subquery_of(BindContext& context, SubqueryKind kind, Type type, LogicalPtr rows,
+                    ExprPtr value) {
+    const OutputColumn column = context.new_output("", value->type);
+    auto project = make_above<LogicalProject>(std::move(rows));
+    project->items.push_back({column, std::move(value)});
+    return make_expr(ExprKind::kSubquery, type, {}, -1,
+                     SubqueryCall{kind, std::move(project), {column.id}});
 }
 
 }  // namespace aerolith

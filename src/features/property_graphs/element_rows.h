@@ -9,10 +9,6 @@
 // called inside the tree of the graph (InsideTree).
 namespace aerolith {
 
-/// A column of the keys of several tables: a type, and the position among the key's columns of that type. It is NULL for
-/// the tables whose keys have no such column.
-using KeySlot = std::pair<Oid, std::size_t>;
-
 /// The columns that identify a vertex or an edge.
 struct ElementIdentity {
     ElementTables tables;  // those that the element can belong to
@@ -55,8 +51,8 @@ Result<ElementRows> edge_rows(BindContext& context, const GraphSchema& graph,
                               std::span<const EdgeUse> uses,
                               std::span<const OutputColumn> properties, bool needs_identity);
 
-/// Returns `value * factor + addend`, all of type bigint.
-Result<ExprPtr> multiply_add(BindContext& context, ExprPtr value, std::int64_t factor,
-                             ExprPtr addend);
+/// Returns the subquery (SELECT value FROM rows), whose result has `type`.
+ExprPtr subquery_of(BindContext& context, SubqueryKind kind, Type type, LogicalPtr rows,
+                    ExprPtr value);
 
 }  // namespace aerolith

@@ -2,11 +2,7 @@
 // ddl/tables/property_graph.cpp, and the search for paths is in executor/graphs.
 #include "session/feature.h"
 
-#include "features/property_graphs/algorithm_items.h"
-#include "features/property_graphs/algorithms.h"
-#include "features/property_graphs/graph_schema.h"
-#include "features/property_graphs/graph_table.h"
-#include "features/property_graphs/print_graphs.h"
+#include "features/property_graphs/from_items.h"
 
 namespace aerolith {
 

@@ -1,5 +1,6 @@
 #include "features/property_graphs/graph_pattern.h"
 
+#include "planner/bind/call/calls.h"
 #include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
 
@@ -34,15 +35,16 @@ class PatternAnalyzer {
             return not_supported("ANY SHORTEST on a compound path beside other paths",
                                  syntax.location)
                 .hint("Put the path into a GRAPH_TABLE of its own, and join the results.");
-        const std::string_view mode = ast::kPathModeWords[static_cast<int>(syntax.mode)];
-        if (syntax.mode != ast::PathMode::kWalk && syntax.is_shortest)
-            return not_supported(fmt::format("ANY SHORTEST {}", mode), syntax.location);
-        if (syntax.mode != ast::PathMode::kWalk &&
-            (!is_one_search || pattern.groups.back().hops.size() != 1))
-            return not_supported(fmt::format("{} on anything but one quantified edge", mode),
-                                 syntax.location);
-        for (const std::size_t group : path.groups)
-            TRY(choose_paths(syntax, pattern.groups[group]));
+        for (const std::size_t group : path.groups) {
+            GraphSearchRules& rules = pattern.groups[group].rules;
+            if (syntax.is_shortest)
+                rules.paths = GraphSearchRules::Paths::kShortest;
+            else if (rules.max_steps == GraphSearchRules::kUnbounded)
+                return Error(SqlState::kSyntaxError,
+                             "a quantifier without an upper bound can match infinitely many paths")
+                    .hint("Give it a bound, as in {1,5}, or begin the path with ANY SHORTEST.")
+                    .at(syntax.location);
+        }
         return {};
     }
 
@@ -153,20 +155,6 @@ class PatternAnalyzer {
         return {};
     }
 
-    Status choose_paths(const ast::PathPattern& syntax, PatternGroup& group) {
-        using enum GraphSearchRules::Paths;
-        constexpr GraphSearchRules::Paths kByMode[] = {kWalks, kTrails, kSimple, kAcyclic};
-        group.rules.paths = syntax.is_shortest ? kShortest : kByMode[static_cast<int>(syntax.mode)];
-        if (group.rules.paths == kTrails)
-            pattern.variables[group.hops[0].inner].needs_identity = true;
-        if (group.rules.paths != kWalks || group.rules.max_steps != GraphSearchRules::kUnbounded)
-            return {};
-        return Error(SqlState::kSyntaxError,
-                     "a quantifier without an upper bound can match infinitely many paths")
-            .hint("Give it a bound, or begin the path with ANY SHORTEST, TRAIL, ACYCLIC or SIMPLE.")
-            .at(syntax.location);
-    }
-
     /// Returns whether a variable has lost a table.
     bool narrow(PatternHop& hop) {
         const auto tables = [&](std::size_t variable) -> ElementTables& {
@@ -178,9 +166,12 @@ class PatternAnalyzer {
             right = tables(hop.left);
         } else if (hop.kind == PatternHop::Kind::kRepetition) {
             const PatternGroup& group = pattern.groups[hop.inner];
-            if (group.rules.min_steps == 0) return false;
             left = tables(group.chain.first);
             right = tables(group.chain.last);
+            if (group.rules.min_steps == 0) {
+                left.merge(ElementTables(tables(hop.right)));
+                right.merge(ElementTables(tables(hop.left)));
+            }
         } else {
             hop.uses.clear();
             for (const std::size_t table : tables(hop.inner)) {
@@ -225,9 +216,15 @@ Result<GraphPattern> GraphPattern::analyze(BindContext& context, const GraphSche
 
 Result<ExprPtr> GraphPattern::length_of(BindContext& context, const PatternPath& path) const {
     ExprPtr length = make_constant(Value::int8(path.chain.edges));
-    for (const std::size_t group : path.groups)
-        length = TRY(multiply_add(context, make_column(groups[group].repetitions),
-                                  groups[group].chain.edges, std::move(length)));
+    for (const std::size_t group : path.groups) {
+        ExprPtr edges =
+            TRY(call_builtin(context, "int8mul",
+                             expr_list(make_column(groups[group].repetitions),
+                                       make_constant(Value::int8(groups[group].chain.edges))),
+                             -1));
+        length = TRY(
+            call_builtin(context, "int8pl", expr_list(std::move(length), std::move(edges)), -1));
+    }
     return length;
 }
 

@@ -62,11 +62,24 @@ struct GraphPattern {
     /// The WHERE clauses inside the paths with their groups, in the order of the text.
     std::vector<std::pair<const ast::Expr*, std::size_t>> conditions;
 
-    /// Fails with 0A000 for a combination of quantifiers, selectors and path modes that is not supported.
+    /// Fails with 0A000 for a combination of quantifiers and selectors that is not supported.
     static Result<GraphPattern> analyze(BindContext& context, const GraphSchema& graph,
                                         ast::List<ast::PathPattern> paths);
     /// Returns the number of edges of a path, as a bigint.
     Result<ExprPtr> length_of(BindContext& context, const PatternPath& path) const;
 };
+
+/// A bound conjunct of a WHERE clause in GRAPH_TABLE.
+struct PatternCondition {
+    ExprPtr expr;
+    std::size_t group = 0;
+    bool follows_selection = false;  // it applies to the paths that ANY SHORTEST has chosen
+};
+
+/// Returns a plan with a row for each match. Its columns include the properties of the variables of group 0, and the
+/// repetitions and lists of the other groups. Edges become joins, and each quantified pattern a LogicalGraphSearch.
+Result<LogicalPtr> plan_pattern(BindContext& context, const GraphSchema& graph,
+                                const GraphPattern& pattern,
+                                std::vector<PatternCondition> conditions);
 
 }  // namespace aerolith

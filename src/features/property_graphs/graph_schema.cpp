@@ -1,12 +1,12 @@
 #include "features/property_graphs/graph_schema.h"
 
 #include "catalog/property_graph.h"
+#include "features/property_graphs/from_items.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/from/relations.h"
+#include "planner/bind/query/locking.h"
 #include "planner/bind/query/sort_items.h"
 #include "planner/bind/resolve.h"
-#include "planner/from_item.h"
-#include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
 
 namespace aerolith {
@@ -64,6 +64,13 @@ class GraphDefinitionBinder {
         return {};
     }
 
+    std::string collation_of(const TableRecord& table, ColumnId id) const {
+        const RelationPtr relation = context_.environment.catalog.relation(table.relation);
+        const auto column = std::ranges::find(table.columns, id, &TableRecord::Column::id);
+        if (!relation || column == table.columns.end()) return {};
+        return relation->find_column(column->name)->collation;
+    }
+
     Status bind_key(std::size_t at) {
         const ast::GraphElementTable& element = *elements[at].syntax;
         if (element.key.empty() && !element.is_edge)
@@ -72,7 +79,10 @@ class GraphDefinitionBinder {
         for (ExprPtr& column : TRY(scans_[at].columns(context_, element.key))) {
             TRY(check_comparable_type(column->type.oid, column->location));
             TRY(resolve_equalities(*column, *column));
-            elements[at].key_types.push_back(column->type.oid);
+            std::vector<KeySlot>& key = elements[at].key;
+            const auto position = std::ranges::count(key, column->type.oid, &KeySlot::type);
+            key.push_back({column->type.oid, static_cast<std::size_t>(position),
+                           collation_of(parts[at], column->column())});
             parts[at].values.push_back(std::move(column));
         }
         return {};
@@ -131,23 +141,6 @@ class GraphDefinitionBinder {
     std::map<std::string_view, std::size_t> by_alias_;
 };
 
-/// Returns whether `element` satisfies `labels`, and adds the labels that it lacks to `absent`.
-Result<bool> has_labels(const ast::GraphElementTable& element, const ast::LabelExpr& labels,
-                        std::map<const ast::LabelExpr*, std::size_t>& absent) {
-    using enum ast::LabelExpr::Kind;
-    TRY(check_stack_depth());
-    if (labels.kind == kName) {
-        const bool has = std::ranges::count(element.labels, labels.name, &ast::GraphLabel::name);
-        absent[&labels] += !has;
-        return has;
-    }
-    std::size_t satisfied = 0;
-    for (const ast::LabelExpr* operand : labels.operands)
-        satisfied += TRY(has_labels(element, *operand, absent));
-    if (labels.kind == kNot) return satisfied == 0;
-    return labels.kind == kOr ? satisfied > 0 : satisfied == labels.operands.size();
-}
-
 }  // namespace
 
 const ast::Target* GraphElement::find_property(std::string_view name) const {
@@ -164,13 +157,15 @@ Status VariableProperty::check_usable() const {
         .hint("Give the variable a label, or cast the property in the definition of the graph.");
 }
 
-Result<GraphSchema> GraphSchema::open(BindContext& context, const ast::RelationName& name) {
+Result<GraphSchema> GraphSchema::open(BindContext& context, const ast::RelationName& name,
+                                      const ast::TableRef& item, const Scope& scope) {
+    if (const auto locks = locks_on(from_item_alias(item), scope); !locks.empty())
+        return not_lockable(locks.front(), "a property graph")
+            .hint("Join the element table, and lock its rows with OF.");
     GraphSchema graph;
     graph.view = TRY(context.names.find_relation(name));
     graph.definition = TRY(decode_property_graph(*graph.view));
-    if (!graph.definition)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a property graph", graph.view->name)
-            .at(name.location);
+    if (!graph.definition) TRY(require_property_graph(*graph.view));
     if (!context.recorder.is_on()) TRY(check_views_allowed(context, *graph.view));
     context.uses.use_table(graph.view, TableAccess::kRead);
     context.uses.access(graph.view->oid).needed |= privilege::kSelect;
@@ -190,21 +185,27 @@ Result<GraphSchema> GraphSchema::open(BindContext& context, const ast::RelationN
 }
 
 Result<ElementTables> GraphSchema::matching(const ast::LabelExpr* labels, bool is_edge) const {
+    using enum ast::LabelExpr::Kind;
+    static const ast::LabelExpr kAny{kWildcard};
+    const ast::LabelExpr& label = labels ? *labels : kAny;
+    TRY(check_stack_depth());
+    std::vector<std::size_t> satisfied(elements.size());  // the number of operands, for each table
+    for (const ast::LabelExpr* operand : label.operands)
+        for (const std::size_t table : TRY(matching(operand, is_edge))) ++satisfied[table];
     ElementTables tables;
-    std::map<const ast::LabelExpr*, std::size_t> absent;
-    // A table without labels makes the unknown ones fail even in a graph without tables of this kind.
-    if (labels) TRY(has_labels({}, *labels, absent));
-    std::size_t tested = 1;
     for (std::size_t at = 0; at < elements.size(); ++at) {
-        if (elements[at].syntax->is_edge != is_edge) continue;
-        ++tested;
-        if (!labels || TRY(has_labels(*elements[at].syntax, *labels, absent))) tables.insert(at);
+        const ast::GraphElementTable& element = *elements[at].syntax;
+        const bool matches = label.kind == kName  ? std::ranges::count(element.labels, label.name,
+                                                                       &ast::GraphLabel::name) > 0
+                             : label.kind == kNot ? satisfied[at] == 0
+                             : label.kind == kOr  ? satisfied[at] > 0
+                                                  : satisfied[at] == label.operands.size();
+        if (matches && element.is_edge == is_edge) tables.insert(at);
     }
-    for (const auto& [label, count] : absent)
-        if (count == tested)
-            return error(SqlState::kUndefinedObject, "property graph \"{}\" has no {} label \"{}\"",
-                         view->name, is_edge ? "edge" : "vertex", label->name)
-                .at(label->location);
+    if (label.kind == kName && tables.empty())
+        return error(SqlState::kUndefinedObject, "property graph \"{}\" has no {} label \"{}\"",
+                     view->name, is_edge ? "edge" : "vertex", label.name)
+            .at(label.location);
     return tables;
 }
 
@@ -258,29 +259,14 @@ Result<ExprPtr> ElementScan::property(BindContext& context, const ast::Target& p
 
 Result<LogicalPtr> bind_graph_definition(BindContext& context, const ast::TableRef& ref,
                                          Scope& scope) {
-    const auto& graph = ref.as<ast::PropertyGraph>();
+    if (context.uses.is_executable())
+        return Error(SqlState::kWrongObjectType, "cannot read a property graph as a table")
+            .hint("Use GRAPH_TABLE (graph MATCH pattern COLUMNS (...)).");
     GraphDefinitionBinder binder(context);
-    TRY(binder.bind(graph));
-    constexpr Type kText{type_oid::kText};
-    auto rows = std::make_unique<LogicalValues>();
-    for (const char* name : {"element_name", "element_kind", "label_name", "property_name"})
-        rows->columns.push_back(context.new_output(name, kText));
-    for (const ast::GraphElementTable& element : graph.elements) {
-        for (const ast::GraphLabel& label : element.labels) {
-            const auto add = [&](Value property) {
-                rows->rows.push_back(expr_list(
-                    make_constant(Value::text(element.alias)),
-                    make_constant(Value::text(element.is_edge ? "edge" : "vertex")),
-                    make_constant(Value::text(label.name)), make_constant(std::move(property))));
-            };
-            if (label.properties.empty()) add(Value::null(kText));
-            for (const ast::Target& property : label.properties) add(Value::text(property.alias));
-        }
-    }
-    std::vector<ProjectItem> columns = pass_through(rows->columns);
+    TRY(binder.bind(ref.as<ast::PropertyGraph>()));
     TableRecord written;
     written.parts = std::move(binder.parts);
-    return add_from_item(context, ref, std::move(rows), std::move(columns), std::move(written),
+    return add_from_item(context, ref, std::make_unique<LogicalEmpty>(), {}, std::move(written),
                          scope);
 }
 

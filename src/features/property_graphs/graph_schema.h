@@ -10,10 +10,18 @@ namespace aerolith {
 /// Positions in GraphSchema::elements.
 using ElementTables = std::set<std::size_t>;
 
+/// A column of the keys of several tables. It is NULL for the tables whose keys have no such column.
+struct KeySlot {
+    Oid type = kInvalidOid;
+    std::size_t position = 0;  // among the columns of the key that have this type
+    std::string collation = {};
+    auto operator<=>(const KeySlot&) const = default;
+};
+
 /// A vertex table or an edge table.
 struct GraphElement {
     const ast::GraphElementTable* syntax = nullptr;
-    std::vector<Oid> key_types;               // empty for an edge table without a key
+    std::vector<KeySlot> key;                 // empty for an edge table without a key
     std::size_t source = 0, destination = 0;  // the vertex tables of an edge table
     std::vector<std::pair<const ast::Target*, Type>> properties;  // of all labels, each name once
 
@@ -36,9 +44,10 @@ struct GraphSchema {
     std::shared_ptr<const ast::PropertyGraph> definition;
     std::vector<GraphElement> elements;
 
-    /// Looks up a graph, and records that the statement needs SELECT on it but nothing on its tables. Fails with 42809
-    /// for another relation.
-    static Result<GraphSchema> open(BindContext& context, const ast::RelationName& name);
+    /// Looks up the graph of `item`, and records that the statement needs SELECT on it but nothing on its tables. Fails with 42809
+    /// for another relation, and with 0A000 if FOR UPDATE or FOR SHARE applies to the item.
+    static Result<GraphSchema> open(BindContext& context, const ast::RelationName& name,
+                                    const ast::TableRef& item, const Scope& scope);
 
     /// Returns the tables of one kind that satisfy `labels`, which may be null. Fails with 42704 for a label that no table
     /// of that kind has.
@@ -61,11 +70,5 @@ struct ElementScan {
     LogicalPtr plan;
     const Scope* scope = nullptr;
 };
-
-/// Implements FromItem::bind for PROPERTY GRAPH (...): validates the definition, and returns a row for each property of
-/// each label. It records a part for each element table, whose values are its key, the columns and the referenced columns
-/// of its source and of its destination, and the properties of its labels.
-Result<LogicalPtr> bind_graph_definition(BindContext& context, const ast::TableRef& ref,
-                                         Scope& scope);
 
 }  // namespace aerolith

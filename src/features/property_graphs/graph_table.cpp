@@ -1,9 +1,8 @@
-#include "features/property_graphs/graph_table.h"
+#include "features/property_graphs/from_items.h"
 
-#include "features/property_graphs/pattern_plan.h"
+#include "features/property_graphs/graph_pattern.h"
 #include "functions/text/text_functions.h"
 #include "planner/bind/expr/expr.h"
-#include "planner/bind/query/locking.h"
 #include "planner/bind/query/plain_select.h"
 #include "planner/bind/resolve.h"
 #include "planner/logical/make.h"
@@ -216,12 +215,12 @@ class GraphTableBinder {
                 .hint("To aggregate over the matches, call it in the enclosing query.")
                 .at(aggregate->location);
         const OutputColumn result = context_.new_output("", aggregate->type);
-        const int location = aggregate->location;
         auto total = make_above<LogicalAggregate>(std::move(steps));
         total->aggregates.push_back({result, std::move(aggregate)});
         substitute_items(*total, replacements);
-        return make_expr(ExprKind::kSubquery, result.type, {}, location,
-                         SubqueryCall{SubqueryKind::kScalar, std::move(total), {result.id}});
+        // Under a collation, min() and max() compute keys, which only a reference turns into values.
+        return subquery_of(context_, SubqueryKind::kScalar, result.type, std::move(total),
+                           make_column(result));
     }
 
     BindContext& context_;
@@ -238,17 +237,9 @@ class GraphTableBinder {
 
 Result<LogicalPtr> bind_graph_table(BindContext& context, const ast::TableRef& ref, Scope& scope) {
     const auto& syntax = ref.as<ast::GraphTable>();
-    TRY(reject_graph_locks(ref, scope));
-    const GraphSchema graph = TRY(GraphSchema::open(context, syntax.graph));
+    const GraphSchema graph = TRY(GraphSchema::open(context, syntax.graph, ref, scope));
     GraphPattern pattern = TRY(GraphPattern::analyze(context, graph, syntax.paths));
     return GraphTableBinder(context, graph, std::move(pattern), scope).bind(syntax, scope);
-}
-
-Status reject_graph_locks(const ast::TableRef& ref, const Scope& scope) {
-    const std::vector<ast::LockingClause> locks = locks_on(from_item_alias(ref), scope);
-    if (locks.empty()) return {};
-    return not_lockable(locks.front(), "a property graph")
-        .hint("Join the element table, and lock its rows with OF.");
 }
 
 }  // namespace aerolith

@@ -1,4 +1,4 @@
-#include "features/property_graphs/pattern_plan.h"
+#include "features/property_graphs/graph_pattern.h"
 
 #include <list>
 
@@ -212,11 +212,6 @@ class PatternPlanner {
         search->columns.push_back(group.repetitions);
         std::vector<ExprPtr> step = from.values_for(end);
         std::ranges::move(to.values_for(end), std::back_inserter(step));
-        if (rules.paths == GraphSearchRules::Paths::kTrails) {
-            const ElementIdentity& edge = body.identities_.at(group.hops[0].inner);
-            std::ranges::move(edge.values_for(edge), std::back_inserter(step));
-            rules.edge_width = step.size() - 2 * rules.key_width;
-        }
         for (const auto& [property, list] : group.lists) {
             step.push_back(make_column(property));
             search->columns.push_back(list);

@@ -1,4 +1,4 @@
-#include "features/property_graphs/print_graphs.h"
+#include "features/property_graphs/from_items.h"
 
 #include <fmt/ranges.h>
 
@@ -26,12 +26,9 @@ void print_element_table(const ast::GraphElementTable& element, const TableRecor
     }
     for (const ast::GraphLabel& label : element.labels) {
         std::vector<std::string> properties;
-        for (const ast::Target& property : label.properties) {
-            std::string& text = properties.emplace_back(printer.value(**value++, true));
-            if (const std::string name = printer.quoted(property.alias);
-                text != name || value[-1]->kind != ExprKind::kColumn)
-                text += " AS " + name;
-        }
+        for (const ast::Target& property : label.properties)
+            properties.push_back(printer.value(**value++, true) + " AS " +
+                                 printer.quoted(property.alias));
         printer.line("LABEL " + printer.quoted(label.name), 0, 0, 12);
         printer.out += properties.empty()
                            ? " NO PROPERTIES"
@@ -50,8 +47,6 @@ class PatternPrinter {
     std::string path(const ast::PathPattern& path) {
         std::string text = path.variable.empty() ? "" : printer_.quoted(path.variable) + " = ";
         if (path.is_shortest) text += "ANY SHORTEST ";
-        if (path.mode != ast::PathMode::kWalk)
-            text.append(ast::kPathModeWords[static_cast<int>(path.mode)]) += ' ';
         return text + factors(path.factors);
     }
 

@@ -71,8 +71,6 @@ void grant_target(BuildContext& b, Cursor c, ast::GrantStatement& grant) {
         return;
     }
     if (!c.is_rule()) grant.object_type = object_type(c);
-    // A property graph is a view.
-    if (grant.object_type == ObjectType::kPropertyGraph) grant.object_type = ObjectType::kTable;
     if (c.is_rule(sql::RuleNameList)) {
         grant.objects = references(b, c.enter());
         return;

@@ -113,8 +113,8 @@ void parenthesized_factor(BuildContext& b, Cursor c, ast::PathFactor& factor) {
     c.accept(sql::LP);
     if (c.is_rule(sql::RuleGraphFiller)) return pattern_filler(b, c.enter(), factor);
     const ast::PathPattern inner = path_pattern(b, c.enter());
-    if (!inner.variable.empty() || inner.is_shortest || inner.mode != ast::PathMode::kWalk)
-        refuse(not_supported("a variable, selector or path mode of a subpath", inner.location));
+    if (!inner.variable.empty() || inner.is_shortest)
+        refuse(not_supported("a variable or selector of a subpath", inner.location));
     factor.kind = ast::PathFactor::Kind::kSubpath;
     factor.factors = inner.factors;
     if (c.accept(sql::K_WHERE)) factor.where = expr_next(b, c);
@@ -155,15 +155,18 @@ void path_prefix(BuildContext& b, std::vector<std::string> words, std::uint32_t 
     path.is_shortest = take("ANY");
     const bool has_selector = path.is_shortest || take("ALL");
     if (path.is_shortest) take("SHORTEST");
-    for (std::size_t mode = 0; mode < std::size(ast::kPathModeWords); ++mode)
-        if (path.mode == ast::PathMode::kWalk && take(ast::kPathModeWords[mode]))
-            path.mode = static_cast<ast::PathMode>(mode);
+    for (const char* mode : {"TRAIL", "SIMPLE", "ACYCLIC"})
+        if (take(mode))
+            refuse(not_supported(fmt::format("the path mode {}", mode), b.place(first))
+                       .hint("Bound the path, and exclude repetitions as in WHERE count(DISTINCT "
+                             "e.id) = count(e)."));
+    take("WALK");
     if (!take("PATH")) take("PATHS");
     if (words.empty()) return;
     if (!has_selector && !take("SHORTEST") && !take("CHEAPEST") && !take("DIFFERENT"))
         b.syntax_error(first);
     refuse(not_supported(written + " in a graph pattern", b.place(first))
-               .hint("A path can begin with ALL, ANY, ANY SHORTEST or a path mode."));
+               .hint("A path can begin with ALL, ANY or ANY SHORTEST."));
 }
 
 ast::PathPattern path_pattern(BuildContext& b, Cursor c) {

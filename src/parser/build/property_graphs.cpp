@@ -10,10 +10,6 @@ namespace aerolith::build {
 
 namespace {
 
-bool is_edge_kind(Cursor kind) {
-    return kind.is(sql::K_EDGE) || kind.is(sql::K_RELATIONSHIP);
-}
-
 ast::GraphLabel graph_properties(BuildContext& b, Cursor c) {
     ast::GraphLabel label;
     c.accept(sql::K_NO);
@@ -65,35 +61,14 @@ ast::GraphElementTable graph_element_table(BuildContext& b, Cursor c, bool is_ed
 /// Reads any number of VERTEX TABLES and EDGE TABLES clauses.
 ast::List<ast::GraphElementTable> graph_element_tables(BuildContext& b, Cursor& c) {
     std::vector<ast::GraphElementTable> elements;
-    for (; c.is_rule(sql::RuleGraphTables); c.accept(sql::K_ADD)) {
+    while (c.is_rule(sql::RuleGraphTables)) {
         Cursor list = c.enter();
-        const bool is_edge = is_edge_kind(list.enter());
+        const Cursor kind = list.enter();
+        const bool is_edge = kind.is(sql::K_EDGE) || kind.is(sql::K_RELATIONSHIP);
         for (; !list.done(); list.skip())
             if (list.is_rule()) elements.push_back(graph_element_table(b, list.peek(), is_edge));
     }
     return b.list(elements);
-}
-
-void graph_label_action(BuildContext& b, Cursor c, ast::AlterPropertyGraphStatement& alter) {
-    using enum ast::AlterPropertyGraphStatement::Action;
-    std::vector<ast::GraphLabel> labels;
-    alter.action = c.is(sql::K_ADD) ? kAddLabels : kDropLabel;
-    while (c.accept(sql::K_ADD)) labels.push_back(graph_label_clause(b, c.enter(), {}));
-    if (c.accept(sql::K_DROP) || c.accept(sql::K_ALTER)) {
-        c.accept(sql::K_LABEL);
-        alter.label = ident(b, c);
-    }
-    if (c.accept(sql::K_ADD)) {
-        alter.action = kAddProperties;
-        const std::uint32_t token = c.token();
-        labels.push_back(graph_properties(b, c.enter()));
-        if (labels.back().properties.empty()) b.syntax_error(token);
-    } else if (c.accept(sql::K_DROP) && c.accept(sql::K_PROPERTIES)) {
-        alter.action = kDropProperties;
-        alter.names = identifiers(b, c.enter());
-    }
-    alter.labels = b.list(labels);
-    alter.behavior = drop_behavior(c);
 }
 
 }  // namespace
@@ -118,31 +93,15 @@ const ast::Statement* create_property_graph(BuildContext& b, Cursor c) {
 }
 
 const ast::Statement* alter_property_graph(BuildContext& b, Cursor c) {
-    auto* alter = b.make<ast::AlterPropertyGraphStatement>(b.place(c.token()));
     c = c.skipped(sql::K_PROPERTY).skipped(sql::K_GRAPH);
-    alter->if_exists = flag(c, sql::RuleIfExists);
-    alter->graph = relation_name(b, c.enter());
-    if (c.is_rule(sql::RuleGraphRelationAction)) {
-        auto* view = b.make<ast::RelationRef>(alter->graph.location);
-        view->name = alter->graph;
-        return alter_relation(b, ast::ObjectType::kPropertyGraph, *view, alter->if_exists, c);
-    }
-    if (c.accept(sql::K_ADD)) {
-        alter->elements = graph_element_tables(b, c);
-        return alter;
-    }
-    c.skip();  // DROP or ALTER
-    alter->is_edge = is_edge_kind(c.enter());
-    if (c.accept(sql::K_TABLES)) {
-        alter->action = ast::AlterPropertyGraphStatement::Action::kDropTables;
-        alter->names = identifiers(b, c.enter());
-        alter->behavior = drop_behavior(c);
-    } else {
-        c.accept(sql::K_TABLE);
-        alter->element = ident(b, c);
-        graph_label_action(b, c.enter(), *alter);
-    }
-    return alter;
+    const bool if_exists = flag(c, sql::RuleIfExists);
+    auto* view = b.make<ast::RelationRef>(b.place(c.token()));
+    view->name = relation_name(b, c.enter());
+    if (!c.is_rule(sql::RuleGraphRelationAction))
+        refuse(not_supported("changing the tables or labels with ALTER PROPERTY GRAPH",
+                             b.place(c.token()))
+                   .hint("Use CREATE OR REPLACE PROPERTY GRAPH."));
+    return alter_relation(b, ast::ObjectType::kPropertyGraph, *view, if_exists, c);
 }
 
 }  // namespace aerolith::build
