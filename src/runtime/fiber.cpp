@@ -12,6 +12,7 @@
 #include "common/statement_meter.h"
 #include "runtime/cpu_turn.h"
 #include "runtime/fault_report.h"
+#include "runtime/loop_visit.h"
 #include "runtime/worker_pool.h"
 #include "runtime/yielding.h"
 
@@ -80,6 +81,7 @@ class StackPool {
 thread_local StackPool stack_pool;
 thread_local Fiber* running_fiber = nullptr;
 thread_local LoopOwnership* own_seat = nullptr;
+thread_local FiberExecutor* refuge_of_seat = nullptr;  // of the fiber that has last left `own_seat`
 
 // Not inlined: see Fiber::current().
 [[gnu::noinline]] LoopOwnership* current_seat() {
@@ -277,9 +279,15 @@ void Fiber::set_thread_loop(LoopOwnership* seat) {
     own_seat = seat;
 }
 
-void Fiber::leave_loop(FiberExecutor& refuge) {
-    refuge_ = &refuge;
+// These two are not inlined: see Fiber::current().
+[[gnu::noinline]] void Fiber::leave_loop(FiberExecutor& refuge) {
+    refuge_ = refuge_of_seat = &refuge;
     if (LoopOwnership* seat = current_seat()) seat->leave();
+}
+
+[[gnu::noinline]] LoopVisit::LoopVisit() {
+    if (running_fiber && own_seat && (own_seat->is_away() || own_seat->is_taken()))
+        refuge_ = refuge_of_seat;
 }
 
 FiberExecutor& Fiber::executor() {

@@ -15,9 +15,15 @@ TEST_CASE("another thread takes over an event loop whose fiber never yields") {
     WorkerPool pool("pool", 1);
     IoExecutor loop("loop", std::chrono::microseconds(0));
     loop.start();
+    bool waits_first = false;
+    SUBCASE("from its start") {}
+    SUBCASE("after a wait") {
+        waits_first = true;
+    }
     Fiber::start(loop, [&] {
-        loop.post([&] { served = true; });
         Fiber::current()->leave_loop(pool);
+        if (waits_first) CHECK(pause_for(std::chrono::milliseconds(1), nullptr).ok());
+        loop.post([&] { served = true; });
         CHECK(testing::eventually([&] { return served.load(); }));  // blocks the thread
         done.set();
     });

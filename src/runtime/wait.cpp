@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "common/assert.h"
-#include "runtime/fiber.h"
+#include "runtime/loop_visit.h"
 
 namespace aerolith {
 
@@ -214,6 +214,7 @@ WaitResult wait(Event& event, Deadline deadline, CancelToken* cancel) {
     if (event.is_set()) return WaitResult::kReady;
     if (cancel && cancel->is_cancelled()) return WaitResult::kCancelled;
     if (deadline.passed()) return WaitResult::kTimeout;
+    const LoopVisit visit;
     return WaitNode(cancel).run(event, deadline);
 }
 
