@@ -1,6 +1,7 @@
 #include "types/behaviours.h"
 #include "types/json/jsonb.h"
 #include "types/numeric/numeric.h"
+#include "types/numeric/numeric_key.h"
 #include "types/text/utf8.h"
 #include "types/type_parts.h"
 
@@ -70,13 +71,9 @@ struct JsonbType {
             case JsonKind::kString:
                 out += kStringMark;
                 return append_escaped_key(value.text(), out);
-            case JsonKind::kNumber: {
+            case JsonKind::kNumber:
                 out += kNumberMark;
-                std::string bytes;
-                encode_numeric(jsonb_number(value), bytes);
-                return type_info(type_oid::kNumeric)
-                    .encode_key(Datum::of<std::string_view>(bytes), out);
-            }
+                return append_decimal_key(value.text(), out);
             case JsonKind::kArray:
                 start_container(kArrayMark, value.size(), out);
                 out += '\1';

@@ -1,6 +1,7 @@
 #include "common/bytes.h"
 #include "types/behaviours.h"
 #include "types/numeric/numeric.h"
+#include "types/numeric/numeric_key.h"
 #include "types/numeric/small_numeric.h"
 #include "types/type_parts.h"
 
@@ -170,38 +171,36 @@ struct NumericType {
             out += '\xF0';
         else if (value.infinite)
             out += value.negative ? '\x20' : '\xE0';
-        else if (value.is_zero())
-            out += '\x80';
         else
-            append_digits(value, out);
-    }
-
-  private:
-    static void append_digits(const Numeric& value, std::string& out) {
-        Numeric unscaled = value;
-        unscaled.scale = 0;
-        unscaled.negative = false;
-        std::string digits = numeric_text(unscaled);
-        int scale = value.scale;
-        if (scale % 2) {
-            digits += '0';
-            ++scale;
-        }
-        if (digits.size() % 2) digits.insert(0, 1, '0');
-        int exponent = static_cast<int>(digits.size() / 2) - scale / 2;
-        while (digits.ends_with("00")) digits.resize(digits.size() - 2);
-        out += value.negative ? '\x40' : '\xC0';
-        const std::size_t start = out.size();
-        append_big(out, static_cast<std::uint16_t>(exponent + 0x8000));
-        for (std::size_t at = 0; at < digits.size(); at += 2)
-            out += static_cast<char>((digits[at] - '0') * 10 + (digits[at + 1] - '0') + 1);
-        out += '\0';
-        if (!value.negative) return;
-        for (std::size_t at = start; at < out.size(); ++at) out[at] = static_cast<char>(~out[at]);
+            append_decimal_key(numeric_text(value), out);
     }
 };
 
 }  // namespace
+
+void append_decimal_key(std::string_view text, std::string& out) {
+    const bool negative = text.starts_with('-');
+    const std::size_t first = text.find_first_not_of("-0.");
+    if (first == text.npos) return out.push_back('\x80');
+    const auto point = static_cast<int>(std::min(text.find('.'), text.size()));
+    // A digit's place is the exponent of its power of ten.
+    const auto place_of = [&](std::size_t at) {
+        return point - static_cast<int>(at) - (std::cmp_less(at, point) ? 1 : 0);
+    };
+    const auto digit = [&](int place) {
+        const auto at = static_cast<std::size_t>(point - place - (place >= 0 ? 1 : 0));
+        return at >= first && at < text.size() ? text[at] - '0' : 0;
+    };
+    const int high = place_of(first) >> 1, low = place_of(text.find_last_not_of("0.")) >> 1;
+    out += negative ? '\x40' : '\xC0';
+    const std::size_t start = out.size();
+    append_big(out, static_cast<std::uint16_t>(high + 1 + 0x8000));
+    for (int pair = high; pair >= low; --pair)
+        out += static_cast<char>(digit(2 * pair + 1) * 10 + digit(2 * pair) + 1);
+    out += '\0';
+    for (std::size_t at = start; negative && at < out.size(); ++at)
+        out[at] = static_cast<char>(~out[at]);
+}
 
 void describe_numeric(TypeInfo& type) {
     type.physical = Physical::kBytes;
