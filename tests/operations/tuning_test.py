@@ -104,6 +104,9 @@ def test_each_kind_of_search_gets_its_index(cluster):
         "btree (address)": "SELECT id FROM item WHERE address <<= '10.0.7.0/28'",
         "gin (to_tsvector('simple'::regconfig, title))":
             "SELECT id FROM item, to_tsquery('simple', 'abc') q WHERE to_tsvector('simple', title) @@ q",
+        "gin (to_tsvector('english'::regconfig, title))":
+            "SELECT id FROM item WHERE to_tsvector('english', title) @@ to_tsquery('english', 'abc')",
+        "btree ((doc ->> 'shop'))": "SELECT id FROM sale ORDER BY doc ->> 'shop' LIMIT 3",
         "btree (owner)": "DELETE FROM owner WHERE id = 0",
         "btree (at)": "SELECT max(at) FROM event",
     }
@@ -111,7 +114,7 @@ def test_each_kind_of_search_gets_its_index(cluster):
                        "ALTER TABLE owner ADD PRIMARY KEY (id)",
                        """CREATE TABLE item AS SELECT id, id AS owner, note COLLATE "en-x-icu" AS named, note COLLATE "en-x-icu" AS sorted,
                           note AS title, customer AS seen, '10.0.0.0'::inet + id AS address FROM sale WHERE id <= 12000""",
-                       "ALTER TABLE item ADD FOREIGN KEY (owner) REFERENCES owner",
+                       "ALTER TABLE item ADD FOREIGN KEY (owner) REFERENCES owner", "CREATE INDEX ON item (named)",
                        "CREATE TABLE event (kind int, at int) PARTITION BY LIST (kind)",
                        *[f"CREATE TABLE event_{kind} PARTITION OF event FOR VALUES IN ({kind})" for kind in range(7)],
                        "INSERT INTO event SELECT kind, id FROM sale")

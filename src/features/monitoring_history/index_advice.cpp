@@ -24,11 +24,18 @@ struct KeyList {
     std::string_view method;
     std::vector<std::string> keys = {};
     std::size_t unordered = 0;  // the leading keys that may have any order
+    std::vector<RequestedKey::Order> orders = {};  // of the strings of each key
 
     /// Returns whether an index with these keys has everything that `wanted` needs.
     bool serves(const KeyList& wanted) const {
         const auto split = static_cast<std::ptrdiff_t>(wanted.unordered);
+        const auto has_order = [](RequestedKey::Order needed, RequestedKey::Order own) {
+            using enum RequestedKey::Order;
+            return needed == kAny || (needed == kBytes) == (own == kBytes);
+        };
         return method == wanted.method && keys.size() >= wanted.keys.size() &&
+               std::equal(wanted.orders.begin() + split, wanted.orders.end(),
+                          orders.begin() + split, has_order) &&
                std::is_permutation(wanted.keys.begin(), wanted.keys.begin() + split,
                                    keys.begin()) &&
                std::equal(wanted.keys.begin() + split, wanted.keys.end(), keys.begin() + split);
@@ -48,8 +55,11 @@ Result<KeyList> keys_of(const RelationDescriptor& table, const IndexDescriptor& 
     KeyList list{index.method == "hash"     ? kMethodNames[0]
                  : index.method == "spgist" ? kMethodNames[2]
                                             : std::string_view(index.method)};
-    for (const IndexColumn& column : index.columns)
+    for (const IndexColumn& column : index.columns) {
         list.keys.push_back(comparable_key(TRY(index_column_text(session, table, column, true))));
+        list.orders.push_back(column.sort_collation.empty() ? RequestedKey::Order::kBytes
+                                                            : RequestedKey::Order::kCollated);
+    }
     return list;
 }
 
@@ -70,7 +80,10 @@ struct Proposal {
     KeyList key_list() const {
         KeyList list{
             kMethodNames[static_cast<std::size_t>(request.method)], {}, request.equal.size()};
-        for (const RequestedKey& key : keys()) list.keys.push_back(comparable_key(sql_of(key)));
+        for (const RequestedKey& key : keys()) {
+            list.keys.push_back(comparable_key(sql_of(key)));
+            list.orders.push_back(key.order);
+        }
         return list;
     }
     void absorb(Proposal& other) {

@@ -20,6 +20,8 @@ constexpr std::size_t kMaxRequestedKeys = 4, kMaxRequests = 16, kMaxOperandBytes
 constexpr double kMinSavedCost = 10;
 /// The assumed selectivity of a condition that the index cannot use.
 constexpr double kOtherConditionShare = 0.25;
+/// Limits the selectivity of a search for which the planner has only a default.
+constexpr double kMaxMatchingShare = 0.01;
 
 bool is_indexable_cast(Oid type) {
     using namespace type_oid;
@@ -46,8 +48,13 @@ class KeyTracer {
         if (is_own_slot(expr)) return key_of_slot(expr.column() - first_);
         if (is_call_of(expr, collation_function::kKey)) {
             std::optional<RequestedKey> key = key_of(*expr.children[0]);
-            if (key) key->order = RequestedKey::Order::kCollated;
-            return key;
+            if (!key || !expr.children[1]->is_non_null_constant()) return std::nullopt;
+            // An index would sort by the column's collation, and not by that of a COLLATE clause.
+            const std::string& own = scan->table->column(key->column).collation;
+            key->order = RequestedKey::Order::kCollated;
+            return expr.children[1]->value().as<std::string_view>().find(own) != own.npos
+                       ? key
+                       : std::nullopt;
         }
         std::size_t argument = 0;
         std::optional<RequestedKey::Step> step = step_of(expr, argument);
@@ -58,6 +65,15 @@ class KeyTracer {
 
     std::optional<RequestedKey> key_of_slot(std::size_t slot) {
         const auto position = static_cast<std::uint32_t>(slot);
+        if (input_.kind == PlanKind::kGather || input_.kind == PlanKind::kProject) {
+            KeyTracer below(input_.child());
+            below.scan = scan;
+            const auto* project = dynamic_cast<const PhysicalProject*>(&input_);
+            const auto key =
+                project ? below.key_of(*project->exprs[slot]) : below.key_of_slot(slot);
+            scan = below.scan;
+            return key;
+        }
         const std::optional<ScanSlot> source =
             input_.kind == PlanKind::kScan
                 ? ScanSlot{static_cast<const PhysicalScan*>(&input_), position}
@@ -269,8 +285,13 @@ class RequestFinder {
                             read * scan.rows / std::pow(kOtherConditionShare, conditions.unusable),
                             scan),
                 runs);
-        if (conditions.other && !scan.search && !scan.range.shape)
-            add(*conditions.other, scan, 0, search_cost(2, scan.rows, scan), runs);
+        if (conditions.other && !scan.search && !scan.range.shape) {
+            const bool has_statistics = conditions.other->equal[0].steps.empty();
+            const double rows = has_statistics
+                                    ? scan.rows
+                                    : std::min(scan.rows, scan.scanned_rows * kMaxMatchingShare);
+            add(*conditions.other, scan, 0, search_cost(2, rows, scan), runs);
+        }
         if (!conditions.can_use_btree() && !scan.search)
             for (const ExprPtr& condition : scan.filter)
                 if (condition->kind == ExprKind::kOr)
@@ -330,9 +351,8 @@ class RequestFinder {
             search_cost(outer.rows, matching * scan.scanned_rows, scan), runs);
     }
 
-    /// The same for a loop that compares all pairs of rows. Its estimate is often a default, which is too high for a search.
+    /// The same for a loop that compares all pairs of rows.
     void add_loop(const PhysicalNestedLoopJoin& join, std::size_t side, double runs) {
-        constexpr double kMaxMatchingShare = 0.01;
         if (!can_search(join, side)) return;
         const PhysicalNode &inner = join.child(side), &outer = join.child(1 - side);
         for (const ExprPtr& condition : join.conditions)
@@ -354,7 +374,11 @@ class RequestFinder {
         std::vector<RequestedKey> ordered;
         for (const SortKey& key : order) {
             std::optional<RequestedKey> traced = keys.key_of(*key.expr);
-            if (!traced || ordered.size() == kMaxRequestedKeys) break;
+            if (!traced || ordered.size() == kMaxRequestedKeys ||
+                (hides_rows_ && !traced->steps.empty()))
+                break;
+            if (key.expr->type.oid == type_oid::kText && traced->order == RequestedKey::Order::kAny)
+                traced->order = RequestedKey::Order::kBytes;
             traced->descending = key.descending != order[0].descending;
             traced->reverses_nulls = key.nulls_first != key.descending;
             ordered.push_back(std::move(*traced));

@@ -36,6 +36,15 @@ bool reads_outline(const Expr& call) {
            std::ranges::count(kFunctions, call.call().function->spec->oid) > 0;
 }
 
+/// A scan evaluates an operand also for rows that a condition or a CASE would exclude, so no value of theirs may make
+/// that costly.
+bool is_cheap_call(const Expr& call) {
+    constexpr Oid kTextConcatenation = 1258;
+    const auto is_integer = [](const ExprPtr& child) { return is_integer_type(child->type.oid); };
+    return is_call_of(call, kTextConcatenation) ||
+           (is_integer_type(call.type.oid) && std::ranges::all_of(call.children, is_integer));
+}
+
 }  // namespace
 
 bool is_plain_operand(const Expr& expr) {
@@ -44,7 +53,9 @@ bool is_plain_operand(const Expr& expr) {
     const bool prints_integer =
         expr.kind == ExprKind::kInOut && expr.children[0]->type.oid == type_oid::kInt4;
     const bool is_pure_call = expr.kind == ExprKind::kFunction && !expr.call().function->routine &&
-                              expr.call().function->spec->volatility == Volatility::kImmutable;
+                              expr.call().function->spec->volatility == Volatility::kImmutable &&
+                              (is_cheap_call(expr) || !(contains_kind(expr, ExprKind::kColumn) ||
+                                                        contains_kind(expr, ExprKind::kSlot)));
     return (prints_integer || is_pure_call || expr.kind == ExprKind::kArray ||
             expr.kind == ExprKind::kRelabel) &&
            std::ranges::all_of(expr.children, [](const ExprPtr& child) {

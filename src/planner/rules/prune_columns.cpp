@@ -113,23 +113,31 @@ void prune_scan(LogicalScan& scan, Needed& needed) {
     });
     for (const auto& [id, paths] : scan.parts) needed.whole.merge(operand_columns(paths));
     std::erase_if(scan.columns, [&](const ScanColumn& c) { return !needed.contains(c.id); });
-    const auto is_own = [&](ColumnId id) {
-        return std::ranges::count(scan.columns, id, &ScanColumn::id) > 0;
-    };
+    for (const ScanColumn& column : scan.columns)
+        if (scan.table->overflow != 0 && !needed.whole.contains(column.id))
+            scan.parts.emplace(column.id, needed.parts.at(column.id));
+}
+
+/// Ends each path before its first operand that the scan cannot evaluate: one from another row, or one from a row that may
+/// be hidden, whose values the work of the read would reveal.
+void shorten_paths(LogicalOp& op, bool hides_rows) {
+    for (LogicalPtr& child : op.children) shorten_paths(*child, hides_rows);
+    if (op.kind != LogicalKind::kScan) return;
+    auto& scan = op.as<LogicalScan>();
     const auto is_known = [&](const DocumentStep& step) {
-        return std::ranges::all_of(columns_read_by(*step.operand), is_own);
+        return std::ranges::all_of(columns_read_by(*step.operand), [&](ColumnId id) {
+            return !hides_rows && std::ranges::count(scan.columns, id, &ScanColumn::id) > 0;
+        });
     };
-    for (const ScanColumn& column : scan.columns) {
-        if (scan.table->overflow == 0 || needed.whole.contains(column.id)) continue;
-        std::vector<DocumentPath> paths = needed.parts.at(column.id);
-        // A path ends before an operand from another row. The two steps of a slice belong together.
+    for (auto& [id, paths] : scan.parts)
         for (DocumentPath& path : paths)
+            // The two steps of a slice belong together.
             if (const auto end = std::ranges::find_if_not(path, is_known); end != path.end())
                 path.erase(path[0].kind == DocumentStep::Kind::kMember ? end : path.begin(),
                            path.end());
-        if (std::ranges::none_of(paths, &DocumentPath::empty))
-            scan.parts.emplace(column.id, std::move(paths));
-    }
+    std::erase_if(scan.parts, [](const auto& entry) {
+        return std::ranges::any_of(entry.second, &DocumentPath::empty);
+    });
 }
 
 void note_filter_columns(LogicalScan& scan, const Needed& above_filter) {
@@ -296,8 +304,9 @@ void prune(LogicalPtr& plan, Needed needed) {
 
 }  // namespace
 
-void prune_columns(LogicalPtr& root, RuleContext&) {
+void prune_columns(LogicalPtr& root, RuleContext& context) {
     prune(root, Needed::all_of(output_columns(*root)));
+    shorten_paths(*root, context.hides_rows);
 }
 
 }  // namespace aerolith

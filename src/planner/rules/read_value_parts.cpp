@@ -77,11 +77,11 @@ bool may_gain(const LogicalScan& scan, const ScanColumn& column) {
            known->second.average_width >= kMinAverageWidth;
 }
 
-/// Returns whether the scan can evaluate the operands of `form` before it has read any large value.
-bool has_operands(const LogicalScan& scan, const DocumentPath& form) {
+/// Returns whether the scan can evaluate the operands of `form` before it has read any large value, and for every row.
+bool has_operands(const LogicalScan& scan, const DocumentPath& form, bool hides_rows) {
     return std::ranges::all_of(operand_columns({form}), [&](ColumnId id) {
         const auto column = std::ranges::find(scan.columns, id, &ScanColumn::id);
-        return column != scan.columns.end() && !may_be_large(column->type);
+        return !hides_rows && column != scan.columns.end() && !may_be_large(column->type);
     });
 }
 
@@ -104,7 +104,7 @@ void replace_call(Expr& call, LogicalOp& op, RuleContext& context) {
     std::vector<ExprPtr> arguments;
     for (const DocumentPath& form : forms) {
         const auto mark = [&](LogicalScan& scan, const ScanColumn& column, ColumnId stored) {
-            return may_gain(scan, column) && has_operands(scan, form) &&
+            return may_gain(scan, column) && has_operands(scan, form, context.hides_rows) &&
                    scan.parts.emplace(stored, std::vector<DocumentPath>{form}).second;
         };
         const std::optional<OutputColumn> stored =

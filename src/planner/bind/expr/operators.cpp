@@ -201,7 +201,9 @@ Result<ExprPtr> compare_with_list(BindContext& context, ExprPtr operand,
         std::vector<const Expr*> all{operand.get()};
         for (const ExprPtr& item : constants) all.push_back(item.get());
         Result<Oid> common = context.coercer.common_type(all, "IN");
-        Oid array_type = common.ok() && find_type(*common) ? type_info(*common).array : kInvalidOid;
+        Oid array_type = common.ok() && find_type(*common) && *common != type_oid::kInt2Vector
+                             ? type_info(*common).array
+                             : kInvalidOid;
         const auto fits = [&](const Expr* each) {
             return context.coercer.can_coerce(each->type.oid, *common, CastContext::kImplicit);
         };
