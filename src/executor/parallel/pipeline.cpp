@@ -328,7 +328,17 @@ void ParallelPipeline::drain() {
 
 Status ParallelPipeline::run(std::size_t ahead,
                              const std::function<Result<bool>(std::size_t part)>& done) {
+    // The workers use the caller's variables, which an exception destroys before it reaches our destructor.
+    struct Unwinding {
+        ParallelPipeline* pipeline;
+        ~Unwinding() {
+            if (!pipeline) return;
+            pipeline->stop();
+            pipeline->drain();
+        }
+    } unwinding{this};
     Status status = run_parts(ahead, done);
+    unwinding.pipeline = nullptr;
     // A successful exchange leaves its fragments open, because its rows stay on the other nodes.
     const bool keeps = divided_.fragment.kind == PlanKind::kExchange;
     if (!keeps || !status.ok() || stop_.load(std::memory_order_relaxed)) stop();
